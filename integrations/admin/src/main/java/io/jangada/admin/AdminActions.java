@@ -23,6 +23,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes the calls at one host or one single node. Each can be repeated. */
+/** Executes the calls at one host or one single node. Each but a restore can be repeated. */
 record AdminActions(
         AdminEnvironment environment,
         @Nullable RaftHost host,
@@ -53,7 +54,8 @@ record AdminActions(
     /** A change continues after this time, and the caller asks for the members. */
     private static final Duration STEP = Duration.ofSeconds(5);
 
-    private static final Set<Action> ONLY_READS = Set.of(Action.STATUS, Action.MEMBERS, Action.CHECK_CREATE);
+    private static final Set<Action> ONLY_READS =
+            Set.of(Action.STATUS, Action.MEMBERS, Action.CHECK_CREATE, Action.CHECK_RESTORE);
     private static final MembershipAt NO_MEMBERS = new MembershipAt(0, Membership.NONE);
     private static final String DONE = "done";
 
@@ -79,6 +81,8 @@ record AdminActions(
             try (backup) {
                 AdminWire.write(connection.out(), Reply.of(DONE));
                 long unused = connection.copy(backup, connection.out(), Long.MAX_VALUE);
+            } catch (IOException e) {
+                LOG.warn("cannot send the backup of group {}: {}", request.group(), SafeText.escape(e));
             }
         } else {
             AdminWire.write(connection.out(), Reply.of(value));
@@ -136,6 +140,8 @@ record AdminActions(
             case RESUME -> resume();
             case SNAPSHOT -> snapshot(node(group));
             case DOWNLOAD -> node(group).exportSnapshot(snapshot(node(group)));
+            case CHECK_RESTORE -> checkRestore(node(group), 0);
+            case RESTORE -> receive(request, connection, file -> restore(request, file));
             case CHECK_CREATE -> checkCreate(group, request.number());
             case CREATE -> create(request, connection);
             case JOIN -> join(group);
@@ -255,7 +261,7 @@ record AdminActions(
         if (own.hasRemoved(group)) {
             throw new AdminException(
                     "Group " + group + " was removed from this host, so the id"
-                            + " cannot name a new group. Use another id or host",
+                            + " cannot name a new group. Use another id, or create it elsewhere and move it here",
                     false);
         }
         if (!own.groups().contains(group)) {
@@ -273,13 +279,41 @@ record AdminActions(
         if (request.number() < 0) {
             return start(builder);
         }
+        return receive(request, connection, file -> start(builder.initialState(file)));
+    }
+
+    private static String checkRestore(RaftNode<?> node, long identity) {
+        RaftStatus raft = node.status().raft();
+        if (!raft.leads()
+                || (identity != 0 && identity != raft.currentMembership().identity())) {
+            throw new AdminException(
+                    "This node does not lead the group, so the state is unchanged. Name all endpoints", true);
+        }
+        return DONE;
+    }
+
+    private String restore(Request request, Path file) throws IOException {
+        RaftNode<?> node = node(request.group());
+        checkRestore(node, request.guardOrNone().ifIdentity());
+        try (InputStream backup = new BufferedInputStream(Files.newInputStream(file))) {
+            environment.restore(node, backup);
+        }
+        return DONE;
+    }
+
+    private interface Upload {
+        String use(Path file) throws IOException;
+    }
+
+    /** Stores the backup of a request first, so that a slow caller does not block the group. */
+    private static String receive(Request request, AdminConnection connection, Upload upload) throws IOException {
         Path file = Files.createTempFile("jangada-backup", null);
         try {
             try (OutputStream out = Files.newOutputStream(file)) {
                 long unused = connection.copy(connection.in(), out, request.number());
             }
             connection.allow(LONG_CALL);
-            return start(builder.initialState(file));
+            return upload.use(file);
         } finally {
             Files.delete(file);
         }

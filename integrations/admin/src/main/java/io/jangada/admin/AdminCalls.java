@@ -51,7 +51,10 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsCredentials credent
                 throw new IOException("it speaks another protocol");
             }
             step = "The call to " + endpoint + " broke off: ";
-            remedy = ". It may have had an effect. Repeat it";
+            remedy = ". It may have had an effect. "
+                    + (request.action() == AdminWire.Action.RESTORE
+                            ? "Check the state before you repeat it"
+                            : "Repeat it");
             plain.setSoTimeout((int) patience(request).toMillis());
             AdminWire.write(socket.getOutputStream(), request);
             if (upload != null) {
@@ -78,7 +81,7 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsCredentials credent
 
     private static Duration patience(Request request) {
         return switch (request.action()) {
-            case SNAPSHOT, DOWNLOAD, CREATE, DELETE, DRAIN -> AdminActions.LONG_CALL;
+            case SNAPSHOT, DOWNLOAD, RESTORE, CREATE, DELETE, DRAIN -> AdminActions.LONG_CALL;
             default -> AdminWire.PATIENCE;
         };
     }

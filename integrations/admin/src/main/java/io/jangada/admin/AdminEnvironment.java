@@ -1,5 +1,8 @@
 package io.jangada.admin;
 
+import io.jangada.api.RaftNode;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +31,10 @@ interface AdminEnvironment {
 
     default <T> T await(CompletableFuture<T> result) {
         return result.join();
+    }
+
+    default void restore(RaftNode<?> leader, InputStream backup) throws IOException {
+        leader.restoreSnapshot(backup, AdminActions.LONG_CALL);
     }
 
     /**

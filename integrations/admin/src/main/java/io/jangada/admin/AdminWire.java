@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The protocol. Each call has its own connection: the server sends {@link #GREETING}, and the client a {@link Request}.
  * The server answers with a {@link Reply}. Each is one line, the last two in JSON. A backup follows the request that
- * creates a group from it, and the reply to a download. Both sides ignore unknown fields.
+ * creates or restores a group, and the reply to a download. Both sides ignore unknown fields.
  */
 final class AdminWire {
     static final String GREETING = "jangada-admin 1";
@@ -54,6 +54,9 @@ final class AdminWire {
         RESUME,
         SNAPSHOT,
         DOWNLOAD,
+        // Release 0.4.0 rejects the next two. The check comes first, so that no upload hides the rejection.
+        CHECK_RESTORE,
+        RESTORE,
         CHECK_CREATE,
         CREATE,
         JOIN,
@@ -105,7 +108,7 @@ final class AdminWire {
      *
      * @param reserve the ticket for which the host reserves the group id
      * @param ifReserved the ticket for which it must still be reserved
-     * @param ifIdentity the identity of the group whose replica is deleted
+     * @param ifIdentity the identity of the group that is restored, or whose replica is deleted
      */
     record Guard(long reserve, long ifReserved, long ifIdentity) {
         static final Guard NONE = new Guard(0, 0, 0);

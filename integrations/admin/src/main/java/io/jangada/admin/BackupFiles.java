@@ -37,6 +37,14 @@ final class BackupFiles {
         return Files.size(file);
     }
 
+    static long sizeOfIntact(Path file) {
+        try {
+            return verify(file);
+        } catch (IOException e) {
+            throw failure("Cannot use the backup " + file, e);
+        }
+    }
+
     static long identity(Path file, GroupId group, Collection<NodeId> members) {
         try (InputStream in = Files.newInputStream(file)) {
             return FirstIdentity.of(PortableSnapshot.open(in).meta(), group, members);

@@ -21,10 +21,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +116,22 @@ public final class GroupAdmin {
         return survey.withLags();
     }
 
+    /**
+     * Returns a problem for each member of these groups whose replica is missing, has stopped, has no leader or cannot
+     * be reached. Waits up to ten seconds if elections can end all problems.
+     */
+    public List<AdminException> check(Predicate<GroupId> groups) {
+        for (long begin = environment.nanoTime(); ; environment.pause()) {
+            List<AdminException> problems = ReplicaCheck.problems(surveyAll(), groups);
+            if (problems.isEmpty()
+                    || !problems.stream().allMatch(AdminException::safeToRetry)
+                    || environment.nanoTime() - begin > BRIEFLY.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                return problems;
+            }
+        }
+    }
+
     /** Returns the committed members of a group. */
     public MembershipAt members(GroupId group) {
         return environment.repeat(BRIEFLY, () -> survey(group).members());
@@ -172,6 +190,28 @@ public final class GroupAdmin {
                         backup -> BackupFiles.store(backup, file)));
     }
 
+    /**
+     * Replaces the state of a running group by a backup. The members stay. This is never repeated automatically,
+     * because each repetition discards the commands since the previous one.
+     */
+    public void rollBack(GroupId group, Path backup) {
+        long bytes = BackupFiles.sizeOfIntact(backup);
+        Runnable restore = environment.repeat(BRIEFLY, () -> {
+            GroupSurvey survey = survey(group);
+            Guard same = new Guard(0, 0, survey.members().membership().identity());
+            survey.holders().forEach(host -> GroupSurvey.requireSpace(host.id(), host.usableBytes(), 3 * bytes));
+            survey.askGroup(Request.of(Action.CHECK_RESTORE, group));
+            Request request =
+                    Request.of(Action.RESTORE, group, List.of(), bytes).with(same);
+            return () -> calls.call(survey.holders().get(0).endpoint(), request, backup, nothing -> {});
+        });
+        try {
+            restore.run();
+        } catch (AdminException e) {
+            throw new AdminException("The rollback of group " + group + " is not confirmed: " + e.getMessage(), false);
+        }
+    }
+
     /** Creates an empty group whose voters are these hosts. Does nothing where it exists with these members. */
     public void create(GroupId group, Collection<NodeId> hosts) {
         create(group, hosts, null, -1);
@@ -179,11 +219,7 @@ public final class GroupAdmin {
 
     /** Creates a group with the state of a backup. It is an error if the group exists with another first state. */
     public void create(GroupId group, Collection<NodeId> hosts, Path backup) {
-        try {
-            create(group, hosts, backup, BackupFiles.verify(backup));
-        } catch (IOException e) {
-            throw BackupFiles.failure("Cannot use the backup " + backup, e);
-        }
+        create(group, hosts, backup, BackupFiles.sizeOfIntact(backup));
     }
 
     /** Creates a group with a state that the program has exported. A repetition must write the same bytes. */
@@ -250,10 +286,18 @@ public final class GroupAdmin {
     public void remove(GroupId group) {
         survey(group).requireAll();
         Guard reserved = reserve(group);
-        GroupSurvey.take(calls, endpoints, group, reserved)
-                .holders()
-                .forEach(host -> calls.call(
-                        host.endpoint(), Request.of(Action.DELETE, group).with(reserved)));
+        List<AdminException> failures = new ArrayList<>();
+        for (HostReport host :
+                GroupSurvey.take(calls, endpoints, group, reserved).holders()) {
+            try {
+                calls.call(host.endpoint(), Request.of(Action.DELETE, group).with(reserved));
+            } catch (AdminException e) {
+                failures.add(e);
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw GroupSurvey.combined("Replicas of group " + group + " may remain", failures);
+        }
     }
 
     /**
@@ -267,7 +311,14 @@ public final class GroupAdmin {
 
     /** Returns the moves that take all replicas off a host. If it is lost, omit its endpoint. Changes nothing. */
     public List<ReplicaMove> planEvacuation(NodeId host) {
-        return new MovePlan(surveyAll().requireAll()).evacuating(host);
+        return planEvacuation(host, skipped -> {
+            throw skipped;
+        });
+    }
+
+    /** Returns the possible moves of an evacuation, and passes the reason for each group that cannot move. */
+    public List<ReplicaMove> planEvacuation(NodeId host, Consumer<AdminException> skipped) {
+        return new MovePlan(surveyAll().requireAll()).evacuating(host, skipped);
     }
 
     /** Returns the moves after which all hosts that do not drain have about as many replicas. Changes nothing. */

@@ -98,6 +98,10 @@ record GroupSurvey(
             return new AdminException(
                     text + ". Check the id (hexadecimal), and name the endpoints of all hosts", false);
         }
+        return combined(text, failures);
+    }
+
+    static AdminException combined(String text, List<AdminException> failures) {
         String causes = failures.stream().map(AdminException::getMessage).collect(Collectors.joining(". "));
         return new AdminException(text + ". " + causes, failures.stream().allMatch(AdminException::safeToRetry));
     }
@@ -150,17 +154,14 @@ record GroupSurvey(
 
     /** Returns the committed members. Never decides between unrelated groups with one id. */
     MembershipAt members() {
-        Set<Long> identities = holders().stream()
-                .map(host ->
-                        host.replica(group).orElseThrow().members().membership().identity())
-                .filter(identity -> identity != 0)
-                .collect(Collectors.toSet());
-        if (identities.size() > 1) {
-            throw new AdminException(
-                    "The hosts have unrelated groups with the id " + group
-                            + ". Remove the wrong one, with only the endpoints of its hosts",
-                    false);
-        }
+        ReplicaCheck.unrelated(
+                        group,
+                        holders().stream()
+                                .map(host -> host.replica(group).orElseThrow())
+                                .toList())
+                .ifPresent(problem -> {
+                    throw problem;
+                });
         return askGroup(Request.of(Action.MEMBERS, group)).as(MembershipAt.class);
     }
 
@@ -186,7 +187,9 @@ record GroupSurvey(
                 throw new AdminException(
                         "Cannot create group " + group + ": host " + host.id()
                                 + " has a group with this id, on the hosts "
-                                + known.members() + ". Use another id. If the creation of that group is unfinished,"
+                                + known.members()
+                                + ". Use another id, or replace its state with 'jangada group rollback'."
+                                + " If the creation of that group is unfinished,"
                                 + " repeat it with the same hosts and backup, or remove the group",
                         false);
             }
@@ -213,11 +216,15 @@ record GroupSurvey(
     /** Deletes the replica on a host if these committed members lack it. Also finishes a failed deletion. */
     void deleteUnused(NodeId id, MembershipAt members) {
         if (!members.membership().isMember(id) && hosts.containsKey(id) && !isOfSingleNodes()) {
-            Request deletion = Request.of(Action.DELETE, group, List.of(), members.index());
-            calls.call(
-                    host(id).endpoint(),
-                    deletion.with(new Guard(0, 0, members.membership().identity())));
+            delete(id, members);
         }
+    }
+
+    private void delete(NodeId id, MembershipAt members) {
+        Request deletion = Request.of(Action.DELETE, group, List.of(), members.index());
+        calls.call(
+                host(id).endpoint(),
+                deletion.with(new Guard(0, 0, members.membership().identity())));
     }
 
     /** Deletes the replica of a previous member. If its host does not answer, says that the replica may remain. */
@@ -257,6 +264,15 @@ record GroupSurvey(
             deleteUnused(id, members);
             calls.call(target.endpoint(), Request.of(Action.JOIN, group));
         }
+    }
+
+    /**
+     * Replaces the failed replica of a learner by an empty one. On a host with a new disk, the first replica stops when
+     * it reads its previous incarnation in the log. A returned replica does not (decision 0041).
+     */
+    void renewLearner(NodeId id, MembershipAt members) {
+        delete(id, members);
+        calls.call(host(id).endpoint(), Request.of(Action.JOIN, group));
     }
 
     static void requireSpace(NodeId host, long usableBytes, long neededBytes) {

@@ -10,7 +10,9 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -28,7 +30,16 @@ record MemberChange(AdminEnvironment environment, Supplier<GroupSurvey> surveys,
             }
             return at;
         });
-        MembershipAt result = environment.repeat(timeout, this::finish);
+        Set<NodeId> renewed = new HashSet<>();
+        MembershipAt result = environment.repeat(timeout, () -> finish(renewed));
+        for (MembershipStep step : change.steps()) {
+            boolean joins = Step.addedBy(step) != null || step instanceof MembershipStep.Promote;
+            // A node that is added with its address need not be among the endpoints.
+            if (joins && (!sent.get() || surveys.get().hosts().containsKey(step.node()))) {
+
+                ReplicaCheck.awaitWorking(environment, surveys, step.node(), result.index(), timeout);
+            }
+        }
         change.steps().stream()
                 .map(step -> step instanceof MembershipStep.Replace replace ? replace.leaving() : step.node())
                 .filter(id -> !result.membership().isMember(id))
@@ -102,10 +113,25 @@ record MemberChange(AdminEnvironment environment, Supplier<GroupSurvey> surveys,
         return members.promotions().containsKey(node) || (members.isVoter(node) && replaced);
     }
 
-    private MembershipAt finish() {
+    /** Fails temporarily while a new learner catches up, and finally if its replica does not run. */
+    private static void requireCaughtUp(GroupSurvey survey, MembershipAt at, NodeId id, Set<NodeId> renewed) {
+        HostReport.Replica replica = survey.replicaOn(id).orElse(null);
+        if (replica != null && replica.role().equals("FAILED") && !survey.isOfSingleNodes() && renewed.add(id)) {
+            survey.renewLearner(id, at);
+            throw new AdminException("The new replica on host " + id + " has started again. Allow more time", true);
+        }
+        ReplicaCheck.requireWorking(survey, id, at.index());
+    }
+
+    private MembershipAt finish(Set<NodeId> renewed) {
         GroupSurvey survey = surveys.get();
         MembershipAt at = survey.members();
         for (MembershipStep step : change.steps()) {
+            if (Step.addedBy(step) != null
+                    && at.membership().isLearner(step.node())
+                    && survey.hosts().containsKey(step.node())) {
+                requireCaughtUp(survey, at, step.node(), renewed);
+            }
             boolean pending = at.membership().promotions().containsKey(step.node());
             if (pending || !hasBegun(step, at.membership())) {
                 throw new AdminException(

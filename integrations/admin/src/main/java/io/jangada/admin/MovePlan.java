@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Plans moves from the reports of the hosts. A plan begins with the rest of interrupted moves. */
 final class MovePlan {
@@ -33,6 +35,9 @@ final class MovePlan {
     private final Map<GroupId, Long> stateBytes = new HashMap<>();
 
     private final Map<NodeId, Long> usableBytes = new HashMap<>();
+
+    /** The hosts that lack the replica of a member. The others refuse a host with a new disk while it is a member. */
+    private final Set<NodeId> incomplete = new HashSet<>();
 
     MovePlan(GroupSurvey survey) {
         this.survey = survey;
@@ -52,6 +57,10 @@ final class MovePlan {
         }
         latest.forEach((group, at) -> place(group, at.membership().leaveJoint()));
         for (HostReport host : survey.hosts().values()) {
+            Set<GroupId> held = host.replicas().stream().map(Replica::group).collect(Collectors.toSet());
+            if (!held.containsAll(groupsOf(host.id()))) {
+                incomplete.add(host.id());
+            }
             for (Replica replica : host.replicas()) {
                 MembershipAt at = latest.get(replica.group());
                 if (at != null && !at.membership().leaveJoint().isMember(host.id())) {
@@ -101,34 +110,35 @@ final class MovePlan {
     /** Returns the hosts that can take replicas, those with the fewest first. */
     private List<NodeId> targets() {
         return survey.hosts().values().stream()
-                .filter(host -> !host.draining())
+                .filter(host -> !host.draining() && !incomplete.contains(host.id()))
                 .map(HostReport::id)
                 .sorted(Comparator.comparingInt(id -> groupsOf(id).size()))
                 .toList();
     }
 
-    List<ReplicaMove> evacuating(NodeId host) {
+    List<ReplicaMove> evacuating(NodeId host, Consumer<AdminException> skipped) {
         if (!placed.containsKey(host)) {
             throw survey.missing("No endpoint and no group has host " + host);
         }
         for (Replica replica :
                 survey.hosts().containsKey(host) ? survey.host(host).replicas() : List.<Replica>of()) {
             if (!members.containsKey(replica.group())) {
-                throw new AdminException(
+                skipped.accept(new AdminException(
                         "Cannot move group " + replica.group() + ": no running replica knows its members."
                                 + " Start it, name the endpoints of its other hosts, or remove it",
-                        false);
+                        false));
             }
         }
         for (GroupId group : List.copyOf(groupsOf(host))) {
-            NodeId target = targets().stream()
+            targets().stream()
                     .filter(id -> canTake(id, group))
                     .findFirst()
-                    .orElseThrow(() -> new AdminException(
-                            "No host can take group " + group + ": all others are members, drain or lack space."
-                                    + " Add a host, and name its endpoint",
-                            false));
-            add(new ReplicaMove(group, host, target));
+                    .ifPresentOrElse(
+                            target -> add(new ReplicaMove(group, host, target)),
+                            () -> skipped.accept(new AdminException(
+                                    "No host can take group " + group + ": all others are members, drain, or lack"
+                                            + " space or replicas. Add a host, and name its endpoint",
+                                    false)));
         }
         return List.copyOf(moves);
     }

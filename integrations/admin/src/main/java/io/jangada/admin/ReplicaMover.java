@@ -22,6 +22,7 @@ final class ReplicaMover {
     private final ReplicaMove move;
     private final NodeId from;
     private final NodeId to;
+    private boolean renewed;
 
     ReplicaMover(AdminEnvironment environment, Supplier<GroupSurvey> surveys, ReplicaMove move) {
         this.environment = environment;
@@ -34,6 +35,17 @@ final class ReplicaMover {
     void run(Duration timeout) {
         if (!to.isNone()) {
             changeMembers(timeout);
+            try {
+                long index = environment
+                        .repeat(GroupAdmin.BRIEFLY, () -> surveys.get().members())
+                        .index();
+                ReplicaCheck.awaitWorking(environment, surveys, to, index, timeout);
+            } catch (AdminException e) {
+                throw new AdminException(
+                        "Cannot " + move + ": the members have changed, but the old replica is not deleted. "
+                                + e.getMessage(),
+                        e.safeToRetry());
+            }
         }
         GroupSurvey.deleteFormer(environment, surveys, from);
     }
@@ -126,6 +138,9 @@ final class ReplicaMover {
                     members.isVoter(from)
                             ? MembershipChange.of(new MembershipStep.Replace(to, info, from))
                             : MembershipChange.of(new MembershipStep.AddLearner(to, info), removal));
+        } else if (role.equals("FAILED") && !renewed) {
+            renewed = true;
+            survey.renewLearner(to, at);
         } else if (role.equals("FAILED") || role.equals("STOPPED")) {
             throw new AdminException(
                     "the new replica is " + role + ". The log of host " + to + " has the cause",

@@ -265,4 +265,20 @@ final class GroupAdminTest {
             assertThatThrownBy(() -> hosts.admin().members(GROUP)).hasMessageContaining("unrelated groups");
         }
     }
+
+    @Test
+    void aRemovedIdReturnsByWayOfAnotherHost(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+            GroupAdmin admin = hosts.admin();
+            admin.create(GROUP, ids(1));
+            hosts.count(GROUP);
+            Path backup = folder.resolve("backup");
+            admin.download(GROUP, backup);
+            admin.remove(GROUP);
+            assertThatThrownBy(() -> admin.create(GROUP, ids(1), backup)).hasMessageContaining("create it elsewhere");
+            admin.create(GROUP, ids(2), backup);
+            admin.move(move(2, 1));
+            assertThat(hosts.count(GROUP)).isEqualTo(2L);
+        }
+    }
 }

@@ -16,6 +16,10 @@ record HistoryMachine(Store store, boolean durable) implements StateMachine<Stri
     /** The data, which outlives a process. */
     static final class Store {
         String history = "";
+
+        /** Makes the next command or restore fail. */
+        boolean failsOnce;
+
         private long index;
         private long term;
 
@@ -24,6 +28,10 @@ record HistoryMachine(Store store, boolean durable) implements StateMachine<Stri
         }
 
         private void set(String newHistory, long newIndex, long newTerm) {
+            if (failsOnce && newIndex > 0) {
+                failsOnce = false;
+                throw new IllegalStateException("a planned failure");
+            }
             history = newHistory;
             index = newIndex;
             term = newTerm;

@@ -18,6 +18,8 @@ final class HostOperatorsTest {
 
     HostOperatorsTest(@TempDir Path backups) throws IOException {
         this.backups = backups;
+        String earlier = OperatorSimulation.ROLLBACK;
+        PortableSnapshot.write(StateSnapshot.of(earlier.getBytes(UTF_8)), backups.resolve(earlier));
         for (String state : OperatorSimulation.BACKUPS) {
             PortableSnapshot.write(StateSnapshot.of(state.getBytes(UTF_8)), backups.resolve(state));
         }

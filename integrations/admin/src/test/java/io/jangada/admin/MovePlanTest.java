@@ -34,7 +34,9 @@ final class MovePlanTest {
 
     @Test
     void aHostGetsOnlyTheReplicasForWhichItHasSpace() {
-        assertThat(plan().evacuating(NodeId.of(1)))
+        assertThat(plan().evacuating(NodeId.of(1), skipped -> {
+                    throw skipped;
+                }))
                 .map(move -> move.to().value())
                 .containsExactly(3L, 4L, 4L, 4L, 4L, 4L);
         assertThat(plan().balancing()).map(move -> move.to().value()).containsExactly(3L, 4L, 4L);

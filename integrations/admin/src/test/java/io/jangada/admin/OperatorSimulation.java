@@ -5,8 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.RaftHost;
+import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.ReplicaIncarnation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,11 +27,14 @@ import java.util.stream.Stream;
 
 /**
  * One seed: operators create, move and remove one group id at the same time, while a client writes to every leader.
- * Then the faults end, and the commands are repeated.
+ * Then the faults end, and the commands are repeated. If the group is complete then, it may lose a replica, and is
+ * rolled back with faults.
  */
 final class OperatorSimulation {
     /** The names and the contents of the backups. */
     static final List<String> BACKUPS = List.of("a", "b", HistoryMachine.FOREIGN);
+
+    static final String ROLLBACK = "r";
 
     private final SimulatedTime time;
     private final Random random;
@@ -39,6 +46,10 @@ final class OperatorSimulation {
     /** The longest acknowledged history. */
     private String history = "";
 
+    /** The history before the rollback has taken effect. */
+    private String replaced = "";
+
+    private boolean rolledBack;
     private boolean removes;
     private int commands;
     private int operators;
@@ -58,6 +69,7 @@ final class OperatorSimulation {
             OperatorSimulation simulation = new OperatorSimulation(time, backups);
             simulation.runWithFaults();
             simulation.repeatCommands();
+            simulation.checkAndRollBack();
             return time.trace;
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
@@ -88,6 +100,10 @@ final class OperatorSimulation {
         for (int left = random.nextInt(3); left > 0; left--) {
             operate(pick(List.of(500, 8_000)), () -> time.scheduler.after(0, pick(hosts)::crash));
         }
+        endFaults();
+    }
+
+    private void endFaults() {
         time.awaitTasks();
         time.faultRate = 0;
         hosts.forEach(host -> host.failAfter(Long.MAX_VALUE));
@@ -175,7 +191,11 @@ final class OperatorSimulation {
     /** Another history may begin only after an operator has removed each copy of the previous one. */
     private void acknowledge(String result) {
         time.note("acknowledged " + result);
-        if (history.startsWith(result)) {
+        if (result.startsWith(ROLLBACK) && !history.startsWith(ROLLBACK)) {
+            replaced = history;
+            history = ROLLBACK;
+        }
+        if (history.startsWith(result) || replaced.startsWith(result)) {
             return;
         }
         String start = history.substring(0, history.indexOf('>') + 1);
@@ -207,6 +227,71 @@ final class OperatorSimulation {
             repeatMoves();
             requireService();
         }
+    }
+
+    private void checkAndRollBack() {
+        if (holders().isEmpty()) {
+            return;
+        }
+        Membership members = admin("the check").members(GROUP).membership();
+        boolean complete = holders().containsAll(members.members());
+        List<AdminException> problems = admin("the check").check(GROUP::equals);
+        assertThat(problems.isEmpty()).as("the verdict %s", problems).isEqualTo(complete);
+        if (!complete) {
+            return;
+        }
+        removes = false;
+        created.clear();
+        if (members.voters().size() >= 3 && random.nextBoolean()) {
+            loseReplica(pick(members.voters()));
+        }
+        // A custom transport carries no applied index from or to a returned replica, so a failed learner is promoted.
+        boolean returned = admin("the check").members(GROUP).membership().info().values().stream()
+                .anyMatch(member -> ReplicaIncarnation.hasReturned(member.incarnation()));
+        List<NodeId> free = hostsWhere(host -> host.groups().isEmpty() && !host.hasRemoved(GROUP));
+        if (!free.isEmpty() && random.nextInt(4) == 0) {
+            NodeId id = free.get(0);
+            hosts.get((int) id.value() - 1).store.failsOnce = !returned;
+            if (random.nextBoolean()) {
+                admin("the renewal").move(new ReplicaMove(GROUP, pick(members.voters()), id));
+            } else {
+                admin("the renewal")
+                        .changeMembership(
+                                GROUP, MembershipChange.of(new MembershipStep.AddVoter(id, MemberInfo.UNKNOWN)));
+            }
+        }
+        time.faultRate = pick(List.of(0.0, 0.03, 0.15));
+        operate(500, () -> rolledBack = command("rollback", admin -> admin.rollBack(GROUP, backups.resolve(ROLLBACK))));
+        if (random.nextBoolean()) {
+            operate(500, () -> time.scheduler.after(0, pick(hosts)::crash));
+        }
+        endFaults();
+        // The first command can be from before a rollback whose outcome is unknown.
+        String before = history;
+        await("the group accepts a command", () -> !history.equals(before));
+        requireService();
+        assertThat(!rolledBack || history.startsWith(ROLLBACK))
+                .as("a confirmed rollback has an effect")
+                .isTrue();
+    }
+
+    /** Deletes the replica of a voter, and follows the advice of the check. */
+    private void loseReplica(NodeId id) {
+        new AdminCalls(new SimulatedCalls("a mistake", time, hosts), null)
+                .call("127.0.0.1:" + id, AdminWire.Request.of(AdminWire.Action.DELETE, GROUP));
+        MembershipChange add = MembershipChange.of(new MembershipStep.AddVoter(id, MemberInfo.UNKNOWN));
+        assertThat(admin("the check").check(GROUP::equals))
+                .as("problems without replica %s", id)
+                .isNotEmpty();
+        assertThat(command(add, admin -> admin.changeMembership(GROUP, add)))
+                .as("adding a member that lacks its replica")
+                .isFalse();
+        admin("the repair").changeMembership(GROUP, MembershipChange.of(new MembershipStep.Remove(id)));
+
+        admin("the repair").changeMembership(GROUP, add);
+        assertThat(admin("the check").check(GROUP::equals))
+                .as("problems after the repair")
+                .isEmpty();
     }
 
     private void repeatMoves() {

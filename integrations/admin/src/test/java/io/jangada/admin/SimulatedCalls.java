@@ -1,10 +1,13 @@
 package io.jangada.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.jangada.RaftHost;
 import io.jangada.admin.AdminWire.Action;
 import io.jangada.admin.AdminWire.Request;
+import io.jangada.api.RaftNode;
+import io.jangada.storage.PortableSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -43,7 +47,7 @@ record SimulatedCalls(String operator, SimulatedTime time, List<SimulatedHost> h
     private byte[] call(SimulatedHost machine, byte[] sent) throws IOException {
         InputStream in = new ByteArrayInputStream(sent);
         Request request = AdminWire.read(in, sent.length, Request.class);
-        boolean changes = List.of(Action.CREATE, Action.JOIN, Action.DELETE, Action.CHANGE)
+        boolean changes = List.of(Action.CREATE, Action.JOIN, Action.DELETE, Action.CHANGE, Action.RESTORE)
                 .contains(request.action());
         // Most calls only read, so the others draw more faults.
         for (int draws = changes ? 5 : 1; draws > 0; draws--) {
@@ -79,6 +83,13 @@ record SimulatedCalls(String operator, SimulatedTime time, List<SimulatedHost> h
                     throw new IllegalStateException("the process has ended");
                 }
                 return result.join();
+            }
+
+            @Override
+            public void restore(RaftNode<?> leader, InputStream backup) {
+                await(requireNonNull(machine.local)
+                        .restore(PortableSnapshot.asBackup(backup), Runnable::run, Duration.ofMinutes(1))
+                        .future());
             }
         };
         MemorySocket socket = new MemorySocket();

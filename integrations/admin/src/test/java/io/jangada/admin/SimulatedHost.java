@@ -46,6 +46,10 @@ final class SimulatedHost {
     /** True if a replica on this machine has ever voted or applied a command. */
     boolean hasPromised;
 
+    /** The node that this machine has started last. */
+    @Nullable
+    LocalNode<?> local;
+
     private final SimulatedTime time;
     private final List<SimulatedHost> all;
     private final boolean durable;
@@ -179,6 +183,7 @@ final class SimulatedHost {
 
         @Override
         public void start(LocalNode<?> node) {
+            local = node;
             BooleanSupplier runs = () -> isAlive() && node.status().health() != NodeStatus.Health.CLOSED;
             node.workers().forEach(worker -> time.run(worker, runs));
         }

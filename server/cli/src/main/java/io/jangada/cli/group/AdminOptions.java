@@ -75,7 +75,7 @@ final class AdminOptions {
     @CommandLine.Spec(CommandLine.Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    private boolean incomplete;
+    private int problems;
 
     /** Returns the number in an id, which all logs and outputs print in hexadecimal. */
     static long id(String text) {
@@ -88,12 +88,22 @@ final class AdminOptions {
 
     /** Runs a task and returns the exit code. */
     int run(Consumer<GroupAdmin> task) {
+        attempt(() -> task.accept(admin()));
+        if (problems > 1) {
+            spec.commandLine().getErr().println("jangada: " + problems + " problems; see above.");
+        }
+        return problems > 0 ? ExitCode.FAILED : ExitCode.OK;
+    }
+
+    /** Runs one of several steps, prints its failure, and returns whether it has succeeded. */
+    boolean attempt(Runnable step) {
         try {
-            task.accept(admin());
+            step.run();
+            return true;
         } catch (AdminException e) {
             warn(e);
+            return false;
         }
-        return incomplete ? ExitCode.FAILED : ExitCode.OK;
     }
 
     private GroupAdmin admin() {
@@ -124,8 +134,12 @@ final class AdminOptions {
 
     /** Prints a failure, after which the exit code is not 0. */
     void warn(AdminException failure) {
-        incomplete = true;
-        spec.commandLine().getErr().println("jangada: " + failure.getMessage() + ".");
+        fail(String.valueOf(failure.getMessage()));
+    }
+
+    void fail(String problem) {
+        problems++;
+        spec.commandLine().getErr().println("jangada: " + problem + ".");
     }
 
     /** Prints a sentence, or one line of JSON with these names and values. */

@@ -1,6 +1,5 @@
 package io.jangada.cli.group;
 
-import io.jangada.admin.AdminException;
 import io.jangada.admin.GroupAdmin;
 import io.jangada.admin.HostReport;
 import io.jangada.admin.ReplicaMove;
@@ -19,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -93,6 +93,7 @@ public final class GroupCommand implements Runnable {
                             "voters",
                             "learners"),
                     rows.values().stream().flatMap(List::stream).toList());
+            admin.check(group -> true).forEach(options::warn);
         });
     }
 
@@ -104,17 +105,10 @@ public final class GroupCommand implements Runnable {
             @Option(names = "--from", paramLabel = "FILE", description = "Backup with the first state.") @Nullable
                     Path backup,
             @Mixin AdminOptions options) {
-        return options.run(admin -> create(admin, group, hosts, backup, options));
-    }
-
-    private static void create(
-            GroupAdmin admin, GroupId group, List<NodeId> hosts, @Nullable Path backup, AdminOptions options) {
-        if (backup == null) {
-            admin.create(group, hosts);
-        } else {
-            admin.create(group, hosts, backup);
-        }
-        options.print("Created group " + group + " on the hosts " + hosts, "group", group, "hosts", hosts);
+        return options.run(admin -> {
+            new GroupCreation(admin, hosts, options).create(group, backup);
+            admin.check(group::equals).forEach(options::warn);
+        });
     }
 
     @Command(name = "remove", description = "Deletes all replicas of a group with their data.")
@@ -126,8 +120,12 @@ public final class GroupCommand implements Runnable {
             throw new ConfigException("This deletes all data of group " + group + ". Add --yes to confirm that.");
         }
         return options.run(admin -> {
+            List<NodeId> hosts = admin.hosts(silent -> {}).stream()
+                    .filter(host -> host.replica(group).isPresent())
+                    .map(HostReport::id)
+                    .toList();
             admin.remove(group);
-            options.print("Removed group " + group, "group", group);
+            options.print("Removed group " + group + " from the hosts " + hosts, "group", group, "hosts", hosts);
         });
     }
 
@@ -245,7 +243,7 @@ public final class GroupCommand implements Runnable {
         });
     }
 
-    private static void save(GroupAdmin admin, GroupId group, Path file, AdminOptions options) {
+    static void save(GroupAdmin admin, GroupId group, Path file, AdminOptions options) {
         admin.download(group, file);
         options.print("Saved group " + group + " in " + file, "group", group, "file", file);
     }
@@ -265,17 +263,40 @@ public final class GroupCommand implements Runnable {
             } catch (IOException e) {
                 throw new ConfigException(FileErrors.explained("Cannot create " + folder, e) + ".");
             }
+            int saved = 0;
             for (GroupId group : groups) {
-                try {
-                    save(admin, group, folder.resolve(group + SUFFIX), options);
-                } catch (AdminException e) {
-                    options.warn(e);
+                if (options.attempt(() -> save(admin, group, folder.resolve(group + SUFFIX), options))) {
+                    saved++;
                 }
             }
+            options.print("Saved groups: " + saved + " of " + groups.size(), "saved", saved, "groups", groups.size());
         });
     }
 
-    @Command(name = "restore", description = "Creates a group for each file of 'backup', on hosts that never had it.")
+    @Command(name = "rollback", description = "Replaces the state of a running group by a backup.")
+    int rollback(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Parameters(paramLabel = "FILE", description = "The backup.") Path backup,
+            @Option(names = "--yes", description = "Confirm the loss of the current state.") boolean confirmed,
+            @Mixin AdminOptions options) {
+        if (!confirmed) {
+            throw new ConfigException("This replaces all data of group " + group + ". Add --yes to confirm that.");
+        }
+        return options.run(admin -> {
+            rollBack(admin, group, backup, options);
+            admin.check(group::equals).forEach(options::warn);
+        });
+    }
+
+    static void rollBack(GroupAdmin admin, GroupId group, Path backup, AdminOptions options) {
+        admin.rollBack(group, backup);
+        options.print("Replaced the state of group " + group + " by " + backup, "group", group, "replaced_by", backup);
+    }
+
+    @Command(
+            name = "restore",
+            description =
+                    "Restores each file of 'backup': creates its group, or saves the running one and rolls it back.")
     int restore(
             @Parameters(paramLabel = "FOLDER", description = "The folder of 'backup'.") Path folder,
             @Option(names = "--on", paramLabel = "HOST", split = ",", required = true, description = ON)
@@ -297,7 +318,9 @@ public final class GroupCommand implements Runnable {
             throw new ConfigException("Cannot restore " + folder + ": it must have files named GROUP" + SUFFIX
                     + ", as 'jangada group backup' writes them.");
         }
-        return options.run(admin -> names.forEach(name -> create(
-                admin, new GroupId(AdminOptions.id(name.replace(SUFFIX, ""))), hosts, folder.resolve(name), options)));
+        Map<GroupId, Path> backups = new LinkedHashMap<>();
+        names.forEach(
+                name -> backups.put(new GroupId(AdminOptions.id(name.replace(SUFFIX, ""))), folder.resolve(name)));
+        return options.run(admin -> new GroupCreation(admin, hosts, options).restore(backups));
     }
 }

@@ -41,9 +41,12 @@ public final class HostCommand implements Runnable {
 
     @Command(name = "list", description = "Prints each host with its numbers of replicas and leaders.")
     int list(@Mixin AdminOptions options) {
-        return options.run(admin -> options.print(
-                List.of("host", "admin", "address", "replicas", "leaders", "free_bytes", "draining"),
-                admin.hosts(options::warn).stream().map(HostCommand::row).toList()));
+        return options.run(admin -> {
+            options.print(
+                    List.of("host", "admin", "address", "replicas", "leaders", "free_bytes", "draining"),
+                    admin.hosts(options::warn).stream().map(HostCommand::row).toList());
+            admin.check(group -> true).forEach(options::warn);
+        });
     }
 
     private static List<Object> row(HostReport host) {
@@ -72,6 +75,9 @@ public final class HostCommand implements Runnable {
                     host,
                     "leads",
                     left);
+            if (!left.isEmpty()) {
+                options.fail("No other voter has taken over. Start or add one, and repeat this");
+            }
         });
     }
 
@@ -90,16 +96,32 @@ public final class HostCommand implements Runnable {
             @Parameters(paramLabel = "HOST", description = "Id of the host.") NodeId host,
             @Option(names = "--dry-run", description = DRY) boolean dry,
             @Mixin AdminOptions options) {
-        return options.run(admin -> carryOut(admin, admin.planEvacuation(host), dry, options));
+        return options.run(admin -> {
+            carryOut(admin, admin.planEvacuation(host, options::warn), dry, options);
+            if (!dry) {
+                admin.check(group -> true).forEach(options::warn);
+                admin.hosts(options::warn).stream()
+                        .filter(each ->
+                                each.id().equals(host) && !each.replicas().isEmpty())
+                        .forEach(each -> options.fail("Host " + host + " still has the groups "
+                                + each.replicas().stream()
+                                        .map(HostReport.Replica::group)
+                                        .toList() + ". Do not retire it yet"));
+            }
+        });
     }
 
     @Command(name = "balance", description = "Moves replicas until all hosts have about as many.")
     int balance(@Option(names = "--dry-run", description = DRY) boolean dry, @Mixin AdminOptions options) {
-        return options.run(admin -> carryOut(admin, admin.planBalance(), dry, options));
+        return options.run(admin -> {
+            carryOut(admin, admin.planBalance(), dry, options);
+            admin.check(group -> true).forEach(options::warn);
+        });
     }
 
     private static void carryOut(GroupAdmin admin, List<ReplicaMove> moves, boolean dry, AdminOptions options) {
         int step = 0;
+        int done = 0;
         for (ReplicaMove move : moves) {
             step++;
             options.print(
@@ -114,13 +136,15 @@ public final class HostCommand implements Runnable {
                     move.from(),
                     "to",
                     move.to());
-            if (!dry) {
-                admin.move(move);
+            if (dry || options.attempt(() -> admin.move(move))) {
+                done++;
             }
         }
         options.print(
-                (dry ? "Nothing has changed. Planned steps: " : "Finished steps: ") + step,
+                (dry ? "Nothing has changed. Planned steps: " : "Finished steps: " + done + " of ") + step,
                 dry ? "planned" : "finished",
-                step);
+                done,
+                "failed",
+                step - done);
     }
 }
