@@ -115,7 +115,7 @@ final class GroupService {
                     RemoteArguments.address(address);
                     found.add(address);
                 }
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn(
                         inGroup(
                                 nameInLog,

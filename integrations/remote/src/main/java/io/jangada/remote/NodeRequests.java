@@ -115,7 +115,7 @@ record NodeRequests<R>(
         byte[] bytes;
         try {
             bytes = requireNonNull(result.get(), "it returned null instead of an array");
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             return new FrameBody.Failure(FailureKind.NO_RESULT, "The " + source + " failed on the server: " + e);
         }
         if (bytes.length > maxResultBytes) {

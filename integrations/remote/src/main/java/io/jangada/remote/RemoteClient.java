@@ -10,6 +10,7 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.GroupErrors;
+import io.jangada.api.internal.RequestMemory;
 import io.jangada.core.model.NodeId;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
@@ -61,6 +62,7 @@ public final class RemoteClient<R> implements AutoCloseable {
 
     private final ResultCodec<R> codec;
     private final ClientSession session;
+    private final RequestMemory memory = new RequestMemory();
     private final Consumer<RemoteClient<R>> afterClose;
 
     /** The calls in progress. Its lock also guards {@link #sessionEnd}. */
@@ -152,6 +154,7 @@ public final class RemoteClient<R> implements AutoCloseable {
         Call call = new Call(group, bytes.clone(), timeout);
         CompletableFuture<T> future = new CompletableFuture<>();
         call.result.whenComplete((result, failure) -> {
+            memory.release(call.bytes.length);
             synchronized (calls) {
                 calls.remove(call);
             }
@@ -169,6 +172,9 @@ public final class RemoteClient<R> implements AutoCloseable {
                 return rejected(new OverloadedException("The client has " + calls.size()
                         + " requests in progress. Wait until one completes, or raise SessionOptions.maxInFlight"));
             }
+            if (!memory.reserve(bytes.length)) {
+                return rejected(memory.rejection());
+            }
             calls.add(call);
             context.loop().execute(() -> start.accept(call));
         }
@@ -182,7 +188,7 @@ public final class RemoteClient<R> implements AutoCloseable {
     private <T> void decode(byte[] result, ResultCodec<T> decoder, CompletableFuture<T> future) {
         try {
             future.complete(decoder.decode(result));
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             future.completeExceptionally(new NoResultException(group, "The codec failed on the client: " + e, e));
         }
     }

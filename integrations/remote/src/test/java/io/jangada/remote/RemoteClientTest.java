@@ -18,10 +18,13 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.error.SessionExpiredException;
+import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionLimits;
 import io.jangada.testkit.net.FaultProxy;
+import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -206,5 +209,63 @@ class RemoteClientTest {
         RemoteClient<String> client = group.own(clientOf(server).group("orders").connect());
         assertThatThrownBy(() -> client.propose(bytes("a"), Duration.ZERO).join())
                 .hasMessageContaining("timeout is");
+    }
+
+    interface Thrower {
+        <T extends Throwable> void raise() throws T;
+    }
+
+    /** Throws without a declaration, as Kotlin does. */
+    static void undeclared(Throwable failure) {
+        Object thrower = Proxy.newProxyInstance(
+                Thrower.class.getClassLoader(), new Class<?>[] {Thrower.class}, (proxy, method, arguments) -> {
+                    throw failure;
+                });
+        ((Thrower) thrower).<RuntimeException>raise();
+    }
+
+    @Test
+    void aCheckedExceptionOfUserCodeFailsOnlyItsRequest() throws Exception {
+        InetSocketAddress server = group.serve(group.serverOf(1).queries(query -> {
+            undeclared(new IOException("planned"));
+            return query;
+        }));
+        ResultCodec<String> codec = new ResultCodec<>() {
+            @Override
+            public byte[] encode(String result) {
+                return bytes(result);
+            }
+
+            @Override
+            public String decode(byte[] result) {
+                undeclared(new IOException("planned"));
+                return "";
+            }
+        };
+        RemoteClient<String> client = group.own(RemoteClient.builder(List.of(ServedGroup.address(server)), codec)
+                .options(PATIENT)
+                .connect());
+        assertThatThrownBy(client.propose(bytes("a"))::get).hasCauseInstanceOf(NoResultException.class);
+        assertThatThrownBy(client.read(bytes("a"))::get).hasCauseInstanceOf(NoResultException.class);
+    }
+
+    @Test
+    void largeRequestsLeaveMostOfTheHeapFreeAndACloseReturnsTheirMemory() throws Exception {
+        FaultProxy proxy = group.proxy(1);
+        proxy.refuse();
+        byte[] command = new byte[900_000];
+        int[] accepted = new int[2];
+        for (int round = 0; round < 2; round++) {
+            try (var client = clientOf(proxy.address())
+                    .options(PATIENT.withMaxInFlight(65_536))
+                    .start()) {
+                while (!client.propose(command).isDone()) {
+                    accepted[round]++;
+                    assertThat((long) accepted[round] * command.length)
+                            .isLessThan(Runtime.getRuntime().maxMemory() / 8);
+                }
+            }
+        }
+        assertThat(accepted[1]).isEqualTo(accepted[0]).isPositive();
     }
 }

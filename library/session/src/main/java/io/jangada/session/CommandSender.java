@@ -124,7 +124,7 @@ final class CommandSender<R> {
         CompletableFuture<SessionReply<R>> answer;
         try {
             answer = proposer.propose(command.encoded(), timeout);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             answer = CompletableFuture.failedFuture(e);
         }
         answer.whenComplete((reply, failure) -> {

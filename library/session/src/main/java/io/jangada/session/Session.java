@@ -8,6 +8,7 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SessionExpiredException;
 import io.jangada.api.internal.GroupErrors;
+import io.jangada.api.internal.RequestMemory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -57,6 +58,7 @@ public final class Session<R> implements AutoCloseable {
     private final SessionClock clock;
     private final long id;
     private final long keepAliveNanos;
+    private final RequestMemory memory = new RequestMemory();
 
     private final Object lock = new Object();
     private final TreeSet<Long> unanswered = new TreeSet<>();
@@ -149,7 +151,8 @@ public final class Session<R> implements AutoCloseable {
      * <p>The future fails with
      *
      * <ul>
-     *   <li>an {@link OverloadedException} if {@link SessionOptions#maxInFlight} commands are in progress,
+     *   <li>an {@link OverloadedException} if {@link SessionOptions#maxInFlight} commands are in progress, or if large
+     *       commands fill the eighth of the heap that all sessions share,
      *   <li>a {@link SessionExpiredException} if the session has ended,
      *   <li>an {@link OutcomeUnknownException} after {@link SessionOptions#deadline}, if an attempt may have taken
      *       effect,
@@ -191,14 +194,19 @@ public final class Session<R> implements AutoCloseable {
                                 + options.maxInFlight()
                                 + ". Wait until one of them completes")));
             }
-            submission = new Submission(nextSequence);
+            // Another clock can drop its timers. The command would then never end, and keep the shared memory.
+            int reservedBytes = SharedTimer.CLOCK.getClass().isInstance(clock) ? command.length : 0;
+            if (!memory.reserve(reservedBytes)) {
+                return CompletableFuture.failedFuture(GroupErrors.named(sender.group, memory.rejection()));
+            }
+            submission = new Submission(nextSequence, reservedBytes);
             unanswered.add(nextSequence);
             nextSequence++;
         }
         try {
             submission.encode(command);
-        } catch (RuntimeException | Error e) {
-            ended(submission.sequence); // The command was not sent, so no reply will come.
+        } catch (Throwable e) {
+            ended(submission); // The command was not sent, so no reply will come.
             throw e;
         }
         sender.start(submission, deadline);
@@ -224,10 +232,11 @@ public final class Session<R> implements AutoCloseable {
     }
 
     /** Marks a command as acknowledged: it has its reply, or has failed. */
-    private void ended(long sequence) {
+    private void ended(Submission submission) {
+        memory.release(submission.reservedBytes);
         boolean last;
         synchronized (lock) {
-            unanswered.remove(sequence);
+            unanswered.remove(submission.sequence);
             last = closed && endReason == null && unanswered.isEmpty();
         }
         if (last) {
@@ -335,10 +344,12 @@ public final class Session<R> implements AutoCloseable {
     private final class Submission extends PendingCommand<R> {
         final CompletableFuture<R> result = new CompletableFuture<>();
         private final long sequence;
+        private final int reservedBytes;
         /** The bytes of the last attempt. The node may keep this array in its log, so never write to it. */
         private volatile byte[] bytes = {};
 
-        Submission(long sequence) {
+        Submission(long sequence, int reservedBytes) {
+            this.reservedBytes = reservedBytes;
             this.sequence = sequence;
         }
 
@@ -361,21 +372,21 @@ public final class Session<R> implements AutoCloseable {
         void replied(SessionReply<R> reply, boolean earlierEffect) {
             used(startedNanos);
             if (reply instanceof SessionReply.Done<R> done) {
-                ended(sequence);
+                ended(this);
                 result.complete(done.result());
             } else if (reply instanceof SessionReply.Expired<R> || belongsToAnother(reply)) {
                 RaftException why = expired(earlierEffect);
-                ended(sequence);
+                ended(this);
                 result.completeExceptionally(why);
             } else {
-                ended(sequence);
+                ended(this);
                 result.completeExceptionally(GroupErrors.named(sender.group, unexpected(reply)));
             }
         }
 
         @Override
         void failed(RaftException why) {
-            ended(sequence);
+            ended(this);
             result.completeExceptionally(why);
         }
     }
