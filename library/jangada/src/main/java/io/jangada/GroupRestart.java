@@ -20,11 +20,11 @@ final class GroupRestart {
             throws IOException {
         Map<GroupId, RaftNode<R>> started = new LinkedHashMap<>();
         List<GroupId> failed = new ArrayList<>();
-        List<Exception> causes = new ArrayList<>();
+        List<Throwable> causes = new ArrayList<>();
         for (GroupId group : groups) {
             try {
                 started.put(group, builders.apply(group).start());
-            } catch (IOException | RuntimeException e) {
+            } catch (Throwable e) {
                 if (failed.size() < MAX_REPORTED) {
                     failed.add(group);
                     causes.add(e);

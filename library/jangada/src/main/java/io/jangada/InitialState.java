@@ -112,7 +112,7 @@ final class InitialState {
                     machine.restore(at.index(), at.term(), state);
                 }
             }
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             throw new IOException(
                     "the state machine cannot restore the backup: " + e + ". Use a backup of this application", e);
         }

@@ -52,7 +52,7 @@ record MemberAddresses(AddressReader reader, Set<NodeId> configured) {
         InetSocketAddress address;
         try {
             address = reader.read(text);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             throw unusable(step, "the address is invalid", e);
         }
         if (address == null || (address.getPort() == 0 && SocketPath.of(address) == null)) {

@@ -148,12 +148,12 @@ public final class RaftHost implements AutoCloseable {
             node.afterClose(() -> forget(group, node));
             try {
                 machines.started(group, node, stateMachine);
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 node.close();
                 throw e;
             }
             return node;
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             tryDeleteUnused(group);
             throw e;
         } finally {
@@ -177,7 +177,7 @@ public final class RaftHost implements AutoCloseable {
     private void tryDeleteUnused(GroupId group) {
         try {
             deleteUnused(group);
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             LOG.warn("group {}: cannot delete the data of an unfinished creation. The next start repeats it", group, e);
         }
     }
@@ -188,7 +188,7 @@ public final class RaftHost implements AutoCloseable {
         for (GroupId group : factory == null ? List.<GroupId>of() : groups()) {
             try {
                 RaftNode<?> unused = group(group).start();
-            } catch (IOException | RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.error(
                         "group {}: cannot start. Remove the cause and restart the host, or move the replica", group, e);
             }

@@ -27,7 +27,7 @@ interface Site {
     default @Nullable InetSocketAddress read(String text) {
         try {
             return text.isEmpty() ? null : addressReader().read(text);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             return null;
         }
     }

@@ -70,7 +70,7 @@ record AdminActions(
             }
             connection.allow(LONG_CALL);
             value = host == null ? execute(request, connection) : executeGuarded(request, connection);
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             AdminWire.write(
                     connection.out(),
                     errorOf(e instanceof CompletionException && e.getCause() != null ? e.getCause() : e));

@@ -63,6 +63,7 @@ import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
 import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.thread.UserCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +108,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
-        NodeConfig initial = given.withRaft(given.raft().withFreesSpace(stateMachine::freesSpace));
+        NodeConfig initial = given.withRaft(given.raft().withFreesSpace(UserCalls.freesSpace(stateMachine)));
         SurveySetup setup = ports.transport() instanceof SurveySetup ofBuilder ? ofBuilder : null;
         Transport transport = setup == null ? ports.transport() : setup.transport();
         GroupTransport host = transport instanceof GroupTransport shared ? shared : null;

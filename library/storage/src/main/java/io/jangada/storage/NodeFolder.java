@@ -121,7 +121,7 @@ public final class NodeFolder {
                 owned.set(true);
                 return source.storeIn(files, at.index(), at.term(), new MembershipAt(0, first));
             });
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             if (owned.get()) {
                 empty(folder);
                 if (!existed) {

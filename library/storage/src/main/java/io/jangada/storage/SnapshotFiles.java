@@ -189,7 +189,7 @@ public final class SnapshotFiles implements SnapshotStore {
                 }
                 List<StateFile> files = state.files();
                 return (files.isEmpty() ? takeStream(expected, state) : takeFiles(expected, files)).meta();
-            } catch (IOException | RuntimeException | Error e) {
+            } catch (Throwable e) {
                 discard(FileNames.SNAPSHOT_STAGED, e);
                 throw e;
             }
@@ -215,7 +215,7 @@ public final class SnapshotFiles implements SnapshotStore {
                     newBytes.get(),
                     manifest.contentBytes());
             return publish(FileNames.SNAPSHOT_STAGED, stored);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             // The next attempt assigns other identities, so these files would accumulate. They must remain if the
             // snapshot may have its final name.
             if (stored == null) {

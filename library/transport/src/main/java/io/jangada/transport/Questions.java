@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.GroupId;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.wire.Greeting;
-import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +56,7 @@ final class Questions {
                 if (!answer.isDone()) {
                     answer.complete(tls == null ? exchange.run(request, null, null) : tls.run(exchange, request));
                 }
-            } catch (IOException | RuntimeException e) {
+            } catch (Throwable e) {
                 answer.completeExceptionally(e);
             }
         });

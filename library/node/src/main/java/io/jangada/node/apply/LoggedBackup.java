@@ -100,7 +100,7 @@ public final class LoggedBackup {
                 throw new IOException("entry " + index + ", a piece of a backup, is not in the log");
             }
             return read.get(0).payload();
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             unreadable = true;
             throw e;
         }

@@ -210,7 +210,7 @@ public final class SnapshotTrigger {
         Optional<StateSnapshot> state;
         try {
             state = stateMachine.snapshot();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             fail(waiting, "StateMachine.snapshot threw an exception", e);
             throw e;
         }

@@ -181,7 +181,7 @@ public final class StateRestorer {
             restore(backup, trial.index(), term);
         } catch (UserCalls.AbandonedException e) {
             throw e;
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             try {
                 undo(backup);
             } finally {

@@ -15,7 +15,6 @@ import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.thread.SignalledWorker;
-import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
@@ -61,7 +60,7 @@ public final class BackgroundWorker extends SignalledWorker {
             try {
                 inbox.event(new Event.Loaded(
                         request, storage.read(request.fromIndex(), request.toIndex(), request.maxBytes())));
-            } catch (IOException | RuntimeException | Error e) {
+            } catch (Throwable e) {
                 inbox.failed("the log could not be read from entry " + request.fromIndex(), e);
             }
         });
@@ -76,7 +75,7 @@ public final class BackgroundWorker extends SignalledWorker {
             List<Entry> entries = List.of();
             try {
                 entries = storage.read(read.request().fromIndex(), read.toIndex(), read.maxBytes());
-            } catch (IOException | RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn(
                         inGroup("cannot read entry {} for node {}, whose log lacks it"),
                         read.request().fromIndex(),
@@ -99,7 +98,7 @@ public final class BackgroundWorker extends SignalledWorker {
                 long sentBytes = request.offset() + chunk.length;
                 meters.each(listener -> listener.snapshotSending(
                         request.peer().value(), sentBytes, request.snapshot().sizeBytes()));
-            } catch (IOException | RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn(
                         inGroup("cannot read the snapshot at index {} for node {} from offset {}; taking a new one"),
                         request.snapshot().index(),
@@ -121,7 +120,7 @@ public final class BackgroundWorker extends SignalledWorker {
             SnapshotStore.Staged staged;
             try {
                 staged = witness ? WitnessSnapshots.stage(snapshots, piece) : snapshots.stage(piece);
-            } catch (IOException | RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn(inGroup("cannot store a piece of a snapshot from node {}: {}"), piece.from(), piece, e);
                 staged = new SnapshotStore.Staged(SnapshotOutcome.REJECTED, 0);
             }

@@ -15,7 +15,6 @@ import io.jangada.node.thread.Outbox;
 import io.jangada.node.thread.Rounds;
 import io.jangada.node.thread.SignalledWorker;
 import io.jangada.node.thread.WorkerRunner;
-import java.io.IOException;
 import java.util.Queue;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +118,7 @@ public final class Journal extends SignalledWorker {
         long committed = queued == null ? checkpoints.commitIndex() : 0;
         try {
             checkpoints.writeAndSync(committed, 0);
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             LOG.warn(inGroup("cannot write the last checkpoint of the log. No entry is lost; check the disk"), e);
         }
     }
@@ -160,7 +159,7 @@ public final class Journal extends SignalledWorker {
                 timer.syncing();
             }
             needsSync = lastWritten > 0 || checkpoints.writeIfDue(committed, nowNanos);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             fail(e);
         }
         return lastWritten > 0;
@@ -183,7 +182,7 @@ public final class Journal extends SignalledWorker {
                 checkpoints.planIfOutdated();
             }
             return Math.min(measureSpace(nowNanos), checkpoints.deadlineNanos());
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             fail(e);
             return Long.MAX_VALUE;
         }

@@ -115,7 +115,7 @@ public final class SnapshotWorker extends SignalledWorker {
                 observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
                 meters.each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));
                 current.requests().forEach(future -> future.succeed(taken));
-            } catch (IOException | RuntimeException | Error e) {
+            } catch (Throwable e) {
                 if (abandoned) {
                     LOG.info(inGroup("stopped the snapshot at index {}: {}"), current.index(), e.getMessage());
                 } else {
@@ -153,7 +153,7 @@ public final class SnapshotWorker extends SignalledWorker {
             fail(left, why.get());
             try {
                 left.state().close();
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn(inGroup("closing the state of a snapshot that was not written failed"), e);
             }
         }

@@ -17,7 +17,7 @@ public record PeriodicWorker(Worker worker) implements Worker {
     public long runOnce(long nowNanos) {
         try {
             return worker.runOnce(nowNanos);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             report(e);
             return nowNanos + PAUSE_NANOS;
         }

@@ -99,7 +99,7 @@ public final class EffectExecutor<R> {
         outbox.send(() -> {
             try {
                 transport.send(group, Extensions.formFor(transport, message));
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 onFailure.accept("its transport threw an exception. A transport must drop what it cannot send", e);
             }
         });

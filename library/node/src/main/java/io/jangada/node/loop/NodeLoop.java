@@ -197,7 +197,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         if (failure == null) {
             try {
                 turn();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 fail(
                         "the protocol violated one of its invariants. This is a bug in Jangada: please report it with"
                                 + " this log",

@@ -41,7 +41,7 @@ public final class RestoreRequest {
                     piece.completeExceptionally(e);
                 }
             });
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             piece.completeExceptionally(e);
         }
         return piece;

@@ -34,7 +34,7 @@ final class GuardedExecutor implements Executor {
                     task.run();
                 }
             });
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             fallBack(task, "rejected a task (" + e + ")");
         }
         caller.set(null);

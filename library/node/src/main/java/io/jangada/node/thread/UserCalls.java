@@ -1,9 +1,15 @@
 package io.jangada.node.thread;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
+import io.jangada.api.StateMachine;
 import java.io.Serial;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the calls that one worker makes into user code: the state machine, queries, and callbacks of futures.
@@ -112,5 +118,21 @@ public final class UserCalls {
             state.set(INSIDE);
         }
         return true;
+    }
+
+    /** Returns {@link StateMachine#freesSpace} as a test that never throws. Only its first failure is logged. */
+    public static Predicate<byte[]> freesSpace(StateMachine<?> stateMachine) {
+        AtomicBoolean logged = new AtomicBoolean();
+        return command -> {
+            try {
+                return stateMachine.freesSpace(command);
+            } catch (Throwable e) {
+                if (!logged.getAndSet(true)) {
+                    LoggerFactory.getLogger(UserCalls.class)
+                            .warn(inGroup("freesSpace failed, which counts as false"), e);
+                }
+                return false;
+            }
+        };
     }
 }

@@ -63,7 +63,7 @@ public final class PartStore {
                 }
             }
             return Manifest.of(parts, chunkBytes);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             parts.forEach(this::release);
             throw e;
         } finally {
