@@ -133,7 +133,8 @@ public final class Coordination implements AutoCloseable {
      * with this name.
      *
      * <ul>
-     *   <li>At most one instance claims each due time. If it stops during the run, the run is not repeated.
+     *   <li>At most one instance claims each due time. A close waits for the run for the grace period. If the instance
+     *       stops during the run, the run is not repeated.
      *   <li>If due times pass without a leader or during a run, the first of them runs late, and the others are
      *       skipped.
      *   <li>If a run throws an exception, the instance logs it and continues with the next due time.
@@ -197,21 +198,26 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Closes the elections and jobs, ends the lease, and stops the node. Threads that still hold locks lose them, and
-     * threads that wait get an {@link IllegalStateException}. Further calls have no effect.
+     * Closes the elections and jobs, ends the lease, and stops the node. Scheduled runs and the holders on other
+     * threads have the {@linkplain CoordinationBuilder#gracePeriod grace period} to finish, and then lose their locks.
+     * Threads that only wait get an {@link IllegalStateException}. Further calls have no effect.
      */
     @Override
     public void close() {
+        close(instance.times.gracePeriod());
+    }
+
+    void close(Duration grace) {
         if (closed.getAndSet(true)) {
             return;
         }
         synchronized (instance.elections) {
             instance.closing = true;
         }
-        List<Election> elections = List.copyOf(instance.elections);
-        elections.forEach(Election::stop);
-        long deadlineNanos = System.nanoTime() + instance.times.requestTimeout().toNanos();
-        elections.forEach(election -> election.awaitStop(deadlineNanos - System.nanoTime()));
+        long graceEndNanos = System.nanoTime() + grace.toNanos();
+        Election.closeAll(List.copyOf(instance.elections), grace, instance.times.requestTimeout());
+        long restNanos = Math.max(0, graceEndNanos - System.nanoTime());
+        Instance.await(instance.client.drain(restNanos), restNanos);
         Instance.await(instance.client.leave(), instance.times.leaveTimeout().toNanos());
         instance.client.close();
         closeParts.run();

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.MemberList;
+import io.jangada.api.RaftNode;
 import io.jangada.api.Witness;
 import io.jangada.coordination.client.ClientLoop;
 import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.client.GroupLink;
 import io.jangada.coordination.client.HeldQueries;
 import io.jangada.coordination.client.MemberLink;
+import io.jangada.coordination.client.NewGroupWait;
 import io.jangada.coordination.client.RemoteLink;
 import io.jangada.coordination.state.CoordinationState;
 import io.jangada.coordination.state.GroupAnswer;
@@ -31,6 +33,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,17 +58,21 @@ public final class CoordinationBuilder {
     /** Clients of other groups that use a {@link RemoteServer} are refused. */
     private static final String GROUP = "coordination";
 
+    private static final int CLIENT_PORT_OFFSET = 100;
+
     private final List<Consumer<Jangada<?>>> nodeSettings = new ArrayList<>();
     private List<String> servers = List.of();
     private boolean alone;
     private @Nullable Path directory;
     private @Nullable MemberList members;
-    private int clientPortOffset = 100;
+    private int clientPortOffset = CLIENT_PORT_OFFSET;
     private @Nullable String clientAddress;
     private @Nullable RemoteTls clientTls;
     private @Nullable String instanceName;
     private Duration timeToLive = Duration.ofSeconds(10);
     private Duration requestTimeout = Duration.ofSeconds(10);
+    private Duration gracePeriod = Duration.ofSeconds(10);
+    private @Nullable Duration newGroupWait;
 
     CoordinationBuilder() {}
 
@@ -175,6 +182,22 @@ public final class CoordinationBuilder {
         return this;
     }
 
+    /** Sets the longest wait of a close for holders and scheduled runs, up to one day. The default is 10 seconds. */
+    public CoordinationBuilder gracePeriod(Duration time) {
+        gracePeriod = within("gracePeriod", time, Duration.ZERO, Duration.ofDays(1));
+        return this;
+    }
+
+    /**
+     * Sets the time, up to one hour, for which a new group grants nothing, because holders of a lost group can still be
+     * valid. Set it on all members. The default is the longest time to live of the connected instances. It is 0 for an
+     * only member without a port for clients, or with the default one on a loopback address.
+     */
+    public CoordinationBuilder newGroupWait(Duration time) {
+        newGroupWait = within("newGroupWait", time, Duration.ZERO, Duration.ofHours(1));
+        return this;
+    }
+
     static Duration within(String name, Duration time, Duration least, Duration most) {
         if (requireNonNull(time, name).compareTo(least) < 0 || time.compareTo(most) > 0) {
             throw new IllegalArgumentException(name + " is " + time + "; it must be " + least + " to " + most);
@@ -223,7 +246,7 @@ public final class CoordinationBuilder {
             remotes = isMember ? List.of() : serversOf(members, opensPorts);
         }
         String name = instanceName != null ? instanceName : defaultName();
-        ClientTimes times = new ClientTimes(timeToLive, requestTimeout);
+        ClientTimes times = new ClientTimes(timeToLive, requestTimeout, gracePeriod);
         Deque<Runnable> parts = new ArrayDeque<>();
         Runnable closeParts = () -> parts.forEach(Runnable::run);
         try {
@@ -233,8 +256,13 @@ public final class CoordinationBuilder {
             GroupLink link =
                     node == null || !remotes.isEmpty() ? connect(remotes, times) : new MemberLink(node, times, loop);
             parts.push(link::close);
-            return new Coordination(name, times, link, loop, node == null ? null : node.plain(), closeParts);
-        } catch (IOException | RuntimeException | Error e) {
+            Coordination started =
+                    new Coordination(name, times, link, loop, node == null ? null : node.plain(), closeParts);
+            if (node != null && directory != null) {
+                started.instance.client.keepWritesIn(directory.resolve("repeated-writes"));
+            }
+            return started;
+        } catch (Throwable e) {
             closeParts.run();
             throw e;
         }
@@ -271,7 +299,7 @@ public final class CoordinationBuilder {
     private HeldQueries startMember(
             List<Consumer<Jangada<?>>> settings, @Nullable String served, ClientLoop loop, Deque<Runnable> parts)
             throws IOException {
-        HeldQueries node = startNode(settings, loop);
+        HeldQueries node = startNode(settings, loop, started -> waitOf(started, served));
         parts.push(node::close);
         if (served != null) {
             RemoteServer.Builder<GroupAnswer> server =
@@ -281,15 +309,32 @@ public final class CoordinationBuilder {
         return node;
     }
 
+    private NewGroupWait waitOf(RaftNode<?> node, @Nullable String served) {
+        int size = members != null
+                ? members.addresses().size()
+                : node.status().raft().currentMembership().members().size();
+        boolean lone = size == 1
+                && (served == null
+                        || (clientAddress == null
+                                && clientPortOffset == CLIENT_PORT_OFFSET
+                                && served.matches("(localhost|127[.0-9]+|\\[::1]):.*")));
+        return newGroupWait != null
+                ? new NewGroupWait(newGroupWait, false)
+                : new NewGroupWait(lone ? Duration.ZERO : timeToLive, !lone);
+    }
+
     static void inMemory(Jangada<?> node) {
         node.self(1, "alone:1").inMemory().network(new LocalNetwork());
     }
 
-    static HeldQueries startNode(List<Consumer<Jangada<?>>> settings, ClientLoop loop) throws IOException {
+    static HeldQueries startNode(
+            List<Consumer<Jangada<?>>> settings, ClientLoop loop, Function<RaftNode<?>, NewGroupWait> wait)
+            throws IOException {
         CoordinationState state = new CoordinationState();
         Jangada<SessionReply<GroupAnswer>> builder = Jangada.builder(state.inSessions());
         settings.forEach(setting -> setting.accept(builder));
-        return new HeldQueries(builder.start(), state, loop);
+        RaftNode<SessionReply<GroupAnswer>> node = builder.start();
+        return new HeldQueries(node, state, loop, wait.apply(node));
     }
 
     private GroupLink connect(List<String> remotes, ClientTimes times) throws IOException {

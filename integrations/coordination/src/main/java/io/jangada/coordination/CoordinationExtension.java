@@ -9,6 +9,7 @@ import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.client.GroupLink;
 import io.jangada.coordination.client.HeldQueries;
 import io.jangada.coordination.client.MemberLink;
+import io.jangada.coordination.client.NewGroupWait;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
 import java.io.IOException;
@@ -37,12 +38,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CoordinationExtension extends ClosedAfterTest {
     private static final ClientTimes TIMES =
-            new ClientTimes(Duration.ofHours(1), Duration.ofMinutes(1), Duration.ofMinutes(1));
+            new ClientTimes(Duration.ofHours(1), Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofSeconds(10));
 
     /** A link that fails while it is cut off. The end of a lease still passes, in the place of its expiry. */
     private static final class Cable implements GroupLink {
         private final GroupLink link;
         private volatile boolean cut;
+        private volatile long owner;
 
         Cable(GroupLink link) {
             this.link = link;
@@ -50,6 +52,9 @@ public final class CoordinationExtension extends ClosedAfterTest {
 
         @Override
         public CompletableFuture<GroupAnswer> command(GroupRequest command, Duration timeout) {
+            if (command instanceof GroupRequest.Open open) {
+                owner = open.owner();
+            }
             return cut && !(command instanceof GroupRequest.Close) ? failed() : link.command(command, timeout);
         }
 
@@ -68,6 +73,7 @@ public final class CoordinationExtension extends ClosedAfterTest {
 
         @Override
         public void close() {
+            Instance.await(link.command(new GroupRequest.Close(owner), TIMES.leaveTimeout()), Instance.UNLIMITED);
             link.close();
         }
     }
@@ -85,7 +91,10 @@ public final class CoordinationExtension extends ClosedAfterTest {
         if (node == null) {
             try {
                 timers = new ClientLoop();
-                node = CoordinationBuilder.startNode(List.of(CoordinationBuilder::inMemory), timers);
+                node = CoordinationBuilder.startNode(
+                        List.of(CoordinationBuilder::inMemory),
+                        timers,
+                        started -> new NewGroupWait(Duration.ZERO, false));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -142,7 +151,7 @@ public final class CoordinationExtension extends ClosedAfterTest {
 
     @Override
     synchronized void close() {
-        instances.keySet().forEach(Coordination::close);
+        instances.keySet().forEach(instance -> instance.close(Duration.ZERO));
         instances.clear();
         if (node != null && timers != null) {
             node.close();

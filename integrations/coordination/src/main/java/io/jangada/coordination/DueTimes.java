@@ -34,9 +34,11 @@ record DueTimes(String name, SharedCounter handled, UnaryOperator<Instant> next,
                         + Instant.ofEpochMilli(previous) + ". Return a time that is at least a millisecond later");
             }
             long now = awaitClock(due);
-            if (!tenure.isOver() && handled.compareAndSet(previous, now)) {
-                runOnce(due, tenure.token());
-            }
+            tenure.finishBeforeClose(() -> {
+                if (handled.compareAndSet(previous, now)) {
+                    runOnce(due, tenure);
+                }
+            });
         }
     }
 
@@ -51,13 +53,13 @@ record DueTimes(String name, SharedCounter handled, UnaryOperator<Instant> next,
         return now;
     }
 
-    private void runOnce(Instant due, long token) throws InterruptedException {
+    private void runOnce(Instant due, Election.Tenure tenure) {
         try {
-            job.run(due, token);
-        } catch (InterruptedException e) {
-            throw e;
-        } catch (Exception e) {
-            LOG.error("The job {} has failed for the due time {}, and runs again at the next one", name, due, e);
+            job.run(due, tenure.token());
+        } catch (Throwable e) {
+            if (!(e instanceof InterruptedException && tenure.isOver())) {
+                LOG.error("The job {} has failed for the due time {}, and runs again at the next one", name, due, e);
+            }
         }
     }
 }

@@ -2,6 +2,8 @@ package io.jangada.coordination;
 
 import io.jangada.coordination.client.Claim;
 import io.jangada.coordination.state.GroupRequest;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,7 @@ public final class Election implements AutoCloseable {
     private static final long PAUSE_MILLIS = 1_000;
 
     /** One period of leadership. */
-    static final class Tenure {
+    final class Tenure {
         private final Claim claim;
         private final CountDownLatch over = new CountDownLatch(1);
 
@@ -34,6 +36,25 @@ public final class Election implements AutoCloseable {
 
         long token() {
             return claim.token().join();
+        }
+
+        /** Runs a step that a close interrupts only after the grace period. Skips it if this tenure is over. */
+        void finishBeforeClose(Runnable step) {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            synchronized (Election.this) {
+                if (isOver()) {
+                    return;
+                }
+                currentStep = done;
+            }
+            try {
+                step.run();
+            } finally {
+                done.complete(null);
+                if (closed.getCount() == 0) {
+                    end(this);
+                }
+            }
         }
 
         /** Does not depend on the interrupt status, which code of the user may have cleared. */
@@ -59,6 +80,7 @@ public final class Election implements AutoCloseable {
     private @Nullable Claim candidacy;
 
     private @Nullable Tenure tenure;
+    private volatile CompletableFuture<Void> currentStep = CompletableFuture.completedFuture(null);
 
     Election(Instance instance, String name, Work work, Runnable revoked) {
         this.instance = instance;
@@ -129,7 +151,7 @@ public final class Election implements AutoCloseable {
                 awaitOrInterrupt(current.over, Long.MAX_VALUE);
             }
             return true;
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             boolean stopping = current.isOver();
             if (!stopping) {
                 LOG.error("The job or listener of {} has failed, so this instance resigns", resource, e);
@@ -204,15 +226,32 @@ public final class Election implements AutoCloseable {
     }
 
     /** Starts {@link #close} without waiting. */
-    synchronized void stop() {
+    private synchronized void stop() {
         closed.countDown();
-        resign();
+        if (currentStep.isDone()) {
+            resign();
+        }
         if (candidacy != null) {
             instance.client.release(candidacy);
         }
     }
 
-    void awaitStop(long nanos) {
+    static void closeAll(List<Election> elections, Duration grace, Duration stopTimeout) {
+        elections.forEach(Election::stop);
+        long graceEndNanos = System.nanoTime() + grace.toNanos();
+        elections.forEach(election -> election.awaitStep(graceEndNanos - System.nanoTime()));
+        long deadlineNanos = System.nanoTime() + stopTimeout.toNanos();
+        elections.forEach(election -> election.awaitStop(deadlineNanos - System.nanoTime()));
+    }
+
+    private void awaitStep(long nanos) {
+        if (!thread.equals(Thread.currentThread()) && !Instance.await(currentStep, nanos)) {
+            LOG.warn("The close interrupts a run of {}, which no instance repeats. Raise gracePeriod", resource);
+            resign();
+        }
+    }
+
+    private void awaitStop(long nanos) {
         if (!thread.equals(Thread.currentThread()) && !Instance.await(stopped, nanos)) {
             LOG.warn(
                     "The thread {} still runs after its close. Return from a job when it is interrupted",
@@ -221,12 +260,11 @@ public final class Election implements AutoCloseable {
     }
 
     /**
-     * Ends the candidacy. Interrupts a job that runs, and waits for it at most for the request timeout. The next leader
-     * starts after the job has returned, or after the {@link Coordination} is closed.
+     * Ends the candidacy. Interrupts a job that runs, and waits for it at most for the request timeout. A scheduled run
+     * first has the grace period to finish. The next leader starts after the job has returned, or its lease has ended.
      */
     @Override
     public void close() {
-        stop();
-        awaitStop(instance.times.requestTimeout().toNanos());
+        closeAll(List.of(this), instance.times.gracePeriod(), instance.times.requestTimeout());
     }
 }

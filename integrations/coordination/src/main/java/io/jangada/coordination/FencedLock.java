@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><strong>Loss</strong>: if the instance cannot renew its lease, the thread loses the lock. From then on,
  *       {@link #token}, {@link #unlock} and each method that locks throw a {@link LockLostException}, until the thread
- *       has called {@code unlock} once for each hold.
+ *       has called {@code unlock} once for each hold. After {@link #isHeldByCurrentThread} has returned false, the
+ *       thread can also start a new acquisition without those calls.
  *   <li><strong>No group</strong>: while the group cannot be reached, the lock counts as taken.
  *   <li><strong>Errors</strong>: the methods that lock throw an {@link IllegalStateException} if the group has too many
  *       claims, or the {@link Coordination} is closed.
@@ -39,6 +40,9 @@ public final class FencedLock implements Lock {
     static final class Hold {
         private final Claim claim;
         private long count = 1;
+
+        /** True if the thread has seen that it holds nothing, so it may have skipped its unlock. */
+        private boolean lossSeen;
 
         private Hold(Claim claim) {
             this.claim = claim;
@@ -75,8 +79,8 @@ public final class FencedLock implements Lock {
     }
 
     /**
-     * Acquires the lock within a time, which includes the round trip to the group. With a time of 0 or less, makes one
-     * attempt as {@link #tryLock()} does.
+     * Acquires the lock within a time. The first answer of the group has at least a tenth of the request timeout. With
+     * a time of 0 or less, makes one attempt as {@link #tryLock()} does.
      */
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
@@ -89,11 +93,12 @@ public final class FencedLock implements Lock {
 
     private boolean reenter() {
         Hold hold = instance.holds.get(holder());
-        if (hold != null) {
-            requireValid(hold.claim.isValid());
-            hold.count++;
+        if (hold == null || hold.lossSeen) {
+            return false;
         }
-        return hold != null;
+        requireValid(hold.claim.isValid());
+        hold.count++;
+        return true;
     }
 
     private boolean hold(@Nullable Claim claim) {
@@ -138,7 +143,10 @@ public final class FencedLock implements Lock {
     /** Returns whether this thread has acquired the lock and has not lost it. Sends no request. */
     public boolean isHeldByCurrentThread() {
         Hold hold = instance.holds.get(holder());
-        return hold != null && hold.claim.isValid();
+        if (hold != null && !hold.claim.isValid()) {
+            hold.lossSeen = true;
+        }
+        return hold != null && !hold.lossSeen;
     }
 
     /**

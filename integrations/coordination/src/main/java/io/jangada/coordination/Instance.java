@@ -74,6 +74,7 @@ final class Instance {
                 permits,
                 waits,
                 thread.substring(0, Math.min(thread.length(), StateLimits.NAME_CHARS)));
+        claim.madeBy(Thread.currentThread(), resource.startsWith("semaphore/"));
         client.acquire(claim);
         return claim;
     }
@@ -92,7 +93,10 @@ final class Instance {
         boolean granted = false;
         try {
             long limit = nanos > 0 ? nanos : times.requestTimeout().toNanos();
-            granted = claim.token().get(limit, TimeUnit.NANOSECONDS) != 0;
+            long start = System.nanoTime();
+            // A time below the round trip must not miss free permits.
+            claim.firstAnswer().get(Math.max(limit, times.requestTimeout().toNanos() / 10), TimeUnit.NANOSECONDS);
+            granted = claim.token().get(limit - (System.nanoTime() - start), TimeUnit.NANOSECONDS) != 0;
             return granted ? claim : null;
         } catch (TimeoutException e) {
             return null;
@@ -129,7 +133,7 @@ final class Instance {
     static void logFailure(String subject, Runnable action) {
         try {
             action.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.error("{} has failed", subject, e);
         }
     }

@@ -104,6 +104,23 @@ public final class SharedMap {
         return write(key, true, expected, value).status() == GroupAnswer.Status.DONE;
     }
 
+    /**
+     * Repeats {@link #compareAndSet} in the background until the group answers. It follows each write of this instance
+     * that has failed before, so it can undo one with an unknown outcome. A member continues after a restart.
+     *
+     * @param expected a value that the key never gets again, because a restart can repeat the operation
+     * @throws IllegalStateException if this view is {@link #owned}, or if 4,096 such operations have no answer
+     */
+    public void compareAndSetLater(String key, String expected, @Nullable String value) {
+        requireShort("expected", requireNonNull(expected, "expected"));
+        requireShort("value", value);
+        if (owned) {
+            throw new IllegalStateException("Cannot write an owned entry later: its lease can end. Use compareAndSet");
+        }
+        instance.client.repeat(
+                new GroupRequest.Put(name, Instance.name("key", key), true, expected, value, 0, untilMillis));
+    }
+
     private GroupAnswer write(String key, boolean compares, @Nullable String expected, @Nullable String value) {
         Instance.name("key", key);
         requireShort("expected", expected);

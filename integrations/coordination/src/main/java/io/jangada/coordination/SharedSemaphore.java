@@ -40,7 +40,7 @@ public final class SharedSemaphore {
     }
 
     /**
-     * Takes permits within a time, which includes the round trip to the group. Returns empty if that fails.
+     * Takes permits within a time, as {@link FencedLock#tryLock(long, TimeUnit)} does. Returns empty if that fails.
      *
      * @param timeout 0 for one attempt, which waits for the answer of the group at most for the request timeout
      */

@@ -173,4 +173,62 @@ final class ElectionAndJobsTest {
                 (due, token) -> events.add(due.toString()));
         assertThat(events.take()).isEqualTo(missed.toString());
     }
+
+    @Test
+    void aCloseLetsAScheduledRunFinish() throws Exception {
+        CountDownLatch proceed = new CountDownLatch(1);
+        first.schedule("job", Duration.ofMillis(1), (due, token) -> {
+            events.add("begins");
+            proceed.await();
+            Eventually.hold(first.lock("a"));
+            first.lock("a").unlock();
+            events.add("finishes");
+        });
+        assertThat(events.take()).isEqualTo("begins");
+        Thread closing = new Thread(first::close);
+        closing.start();
+        Eventually.until(() -> closing.getState() == Thread.State.TIMED_WAITING || !closing.isAlive());
+        proceed.countDown();
+        closing.join();
+        assertThat(events).containsExactly("finishes");
+    }
+
+    @Test
+    void anElectionContinuesAfterAnyThrowable() throws Exception {
+        first.elect("role", new ElectionListener() {
+            @Override
+            public void elected(long token) {
+                events.add("fails");
+                Eventually.undeclared(new Throwable("planned"));
+            }
+
+            @Override
+            public void revoked() {
+                Eventually.undeclared(new IOException("planned"));
+            }
+        });
+        assertThat(List.of(events.take(), events.take())).containsOnly("fails");
+    }
+
+    @Test
+    void aScheduleKeepsItsInstanceAfterAnyThrowable() throws Exception {
+        first.schedule("job", Duration.ofMillis(10), (due, token) -> {
+            tokens.add(token);
+            Eventually.undeclared(tokens.size() == 1 ? new AssertionError("planned") : new InterruptedException());
+        });
+        Eventually.until(() -> tokens.size() >= 3);
+        assertThat(Set.copyOf(tokens)).hasSize(1);
+    }
+
+    @Test
+    void aListenerOfAMapContinuesAfterAnyThrowable() throws Exception {
+        first.map("m").listen((key, value) -> {
+            events.add(key);
+            Eventually.undeclared(new IOException("planned"));
+        });
+        for (String key : List.of("a", "b")) {
+            first.map("m").put(key, "v");
+            assertThat(events.take()).isEqualTo(key);
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.jangada.coordination;
 
+import java.lang.reflect.Proxy;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -38,5 +39,18 @@ final class Eventually {
         thread.setDaemon(true);
         thread.start();
         return result;
+    }
+
+    interface Thrower {
+        <T extends Throwable> void raise() throws T;
+    }
+
+    /** Throws without a declaration, as Kotlin does. */
+    static void undeclared(Throwable failure) {
+        Object thrower = Proxy.newProxyInstance(
+                Thrower.class.getClassLoader(), new Class<?>[] {Thrower.class}, (proxy, method, arguments) -> {
+                    throw failure;
+                });
+        ((Thrower) thrower).<RuntimeException>raise();
     }
 }

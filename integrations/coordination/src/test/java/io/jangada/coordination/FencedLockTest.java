@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -90,10 +91,8 @@ final class FencedLockTest {
         thread.get().interrupt();
         assertThatThrownBy(waiter::join).hasCauseInstanceOf(InterruptedException.class);
         for (int i = 0; i < 1_000; i++) {
-            // The time ends before the answer, so the group grants the lock to a thread that has left.
-            if (second.lock("free" + i).tryLock(1, TimeUnit.NANOSECONDS)) {
-                second.lock("free" + i).unlock();
-            }
+            // The release comes before the answer, so the group grants the lock to a thread that has left.
+            second.instance.client.release(second.instance.start("lock/free" + i, 1, 1, true));
         }
         // The instance handles its calls in order, so it has counted all claims after this one.
         second.counter("c").get();
@@ -121,7 +120,6 @@ final class FencedLockTest {
         group.loseLocks(first);
         lock.onLost(told::countDown);
         told.await();
-        assertThat(lock.isHeldByCurrentThread()).isFalse();
         assertThat(first.status().losses()).isOne();
         for (Runnable call : List.<Runnable>of(lock::token, lock::lock, lock::tryLock, lock::unlock, lock::unlock)) {
             assertThatThrownBy(call::run).isInstanceOf(LockLostException.class);
@@ -212,5 +210,51 @@ final class FencedLockTest {
         group.loseLocks(second);
         told.await();
         assertThat(first.semaphore("s", 4).tryAcquire(4, Duration.ZERO)).isPresent();
+    }
+
+    @Test
+    void aThreadThatHasSeenItsLossLocksAgainWithoutAnUnlock() {
+        FencedLock lock = first.lock("a");
+        hold(lock);
+        hold(lock);
+        long token = lock.token();
+        group.loseLocks(first);
+        assertThat(lock.isHeldByCurrentThread()).isFalse();
+        hold(lock);
+        assertThat(lock.token()).isGreaterThan(token);
+        lock.unlock();
+        assertThat(first.claims("")).isEmpty();
+    }
+
+    @Test
+    void aTimeBelowTheRoundTripGetsFreePermits() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            assertThat(first.lock("a" + i).tryLock(1, TimeUnit.NANOSECONDS)).isTrue();
+            assertThat(second.lock("a" + i).tryLock(1, TimeUnit.NANOSECONDS)).isFalse();
+            assertThat(first.semaphore("s", 20).tryAcquire(1, Duration.ofNanos(1)))
+                    .isPresent();
+        }
+    }
+
+    @Test
+    void aCloseWaitsForTheHoldersAndAdmitsOnlyTheirNestedLocks() throws Exception {
+        hold(first.lock("a"));
+        SharedSemaphore.Permit permit =
+                onThread("ended", () -> first.semaphore("s", 1).acquire(1)).get();
+        CompletableFuture<?> waiter = onThread("waiter", () -> first.lock("a").tryLock(1, TimeUnit.DAYS));
+        Eventually.claims(second, 3);
+        CompletableFuture<?> closed = onThread("close", Executors.callable(() -> first.close()));
+        assertThatThrownBy(waiter::join).hasMessageContaining("closed");
+
+        assertThatThrownBy(onThread("late", first.lock("b")::tryLock)::join).hasMessageContaining("closed");
+        assertThat(second.lock("a").tryLock()).isFalse();
+        hold(first.lock("nested"));
+        first.lock("nested").unlock();
+        first.lock("a").unlock();
+        assertThat(second.semaphore("s", 1).tryAcquire(1, Duration.ofMillis(100)))
+                .isEmpty();
+        permit.close();
+        closed.get();
+        assertThat(first.status().losses()).isZero();
     }
 }

@@ -59,6 +59,7 @@ final class ListedGroupTest {
                 .members(list.self(address(instance)))
                 .directory(folder.resolve("data" + instance))
                 .clientPortOffset(OFFSET)
+                .newGroupWait(Duration.ZERO)
                 .timeToLive(Duration.ofHours(1))
                 .requestTimeout(Duration.ofMinutes(1));
     }

@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +41,7 @@ final class RealGroupTest {
     void close() {
         started.stream()
                 .map(instance -> onThread("close", () -> {
-                    instance.close();
+                    instance.close(Duration.ZERO);
                     return instance;
                 }))
                 .toList()
@@ -56,8 +58,10 @@ final class RealGroupTest {
     }
 
     private CoordinationBuilder member(int self, int members, String data) {
-        CoordinationBuilder builder =
-                patient().directory(folder.resolve(data + self)).serveClients(addresses.get(2 + self));
+        CoordinationBuilder builder = patient()
+                .newGroupWait(Duration.ZERO)
+                .directory(folder.resolve(data + self))
+                .serveClients(addresses.get(2 + self));
         for (int id = 1; id <= members; id++) {
             builder = id == self ? builder.self(id, addresses.get(id - 1)) : builder.peer(id, addresses.get(id - 1));
         }
@@ -166,5 +170,81 @@ final class RealGroupTest {
                 .hasMessageContaining("Cannot listen");
         assertThat(takeAndRelease(start(member(1, 1, "n")))).isPositive();
         assertThat(takeAndRelease(start(patient().alone()))).isPositive();
+    }
+
+    @Test
+    void aNewGroupWaitsForTheHoldersOfALostOne() throws Exception {
+        Coordination lost = start(member(1, 1, "lost"));
+        FencedLock old = start(patient().connectTo(addresses.subList(3, 4))).lock("a");
+        hold(old);
+        lost.close();
+        Coordination next = start(withDefaultWait("new").serveClients(addresses.get(3)));
+        next.map("m").owned().put("k", "v");
+        assertThat(next.lock("a").tryLock()).isFalse();
+        assertThat(old.isHeldByCurrentThread()).isTrue();
+        assertThat(next.status().problem()).contains("newGroupWait");
+    }
+
+    private CoordinationBuilder withDefaultWait(String data) {
+        return Coordination.builder()
+                .timeToLive(Duration.ofHours(1))
+                .requestTimeout(Duration.ofMinutes(1))
+                .self(1, addresses.get(0))
+                .directory(folder.resolve(data));
+    }
+
+    @Test
+    void aLoneMemberAndARestartedGroupDoNotWait() throws Exception {
+        try (Coordination lone = start(withDefaultWait("n"))) {
+            Eventually.until(() -> lone.status().connected());
+        }
+        assertThat(takeAndRelease(start(withDefaultWait("n").serveClients(addresses.get(3)))))
+                .isPositive();
+        CoordinationBuilder listed = Coordination.builder()
+                .timeToLive(Duration.ofHours(1))
+                .members("127.0.0.1:" + FreePorts.takeRange(101))
+                .directory(folder.resolve("listed"));
+        assertThat(takeAndRelease(start(listed))).isPositive();
+    }
+
+    @Test
+    void aMemberRepeatsAWriteAfterItsRestart() throws Exception {
+        Coordination other = start(member(2, 2, "n"));
+        Coordination last = start(member(1, 2, "n"));
+        last.map("m").put("k", "run");
+        other.close();
+        last.close();
+        // This run never has a leader, so the write reaches no log.
+        try (Coordination cutOff = start(member(1, 2, "n").gracePeriod(Duration.ZERO))) {
+            cutOff.map("m").compareAndSetLater("k", "run", null);
+        }
+        start(member(2, 2, "n"));
+        try (Coordination again = start(member(1, 2, "n"))) {
+            Eventually.until(() -> again.map("m").get("k") == null);
+        }
+        assertThat(folder.resolve("n1/repeated-writes")).doesNotExist();
+    }
+
+    @Test
+    void workThatOutlastsTheGracePeriodIsNotifiedAndItsLockStaysTaken() throws Exception {
+        Coordination other = start(member(1, 1, "n"));
+        Coordination closing =
+                start(patient().connectTo(addresses.subList(3, 4)).gracePeriod(Duration.ofMillis(50)));
+        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch notified = new CountDownLatch(2);
+        closing.schedule("job", Duration.ofMillis(1), (due, token) -> {
+            begun.countDown();
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                notified.countDown();
+            }
+        });
+        begun.await();
+        hold(closing.lock("a"));
+        closing.lock("a").onLost(notified::countDown);
+        onThread("close", Executors.callable(() -> closing.close())).get();
+        notified.await();
+        assertThat(other.lock("a").tryLock()).isFalse();
     }
 }

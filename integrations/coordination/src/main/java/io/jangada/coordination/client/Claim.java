@@ -11,6 +11,7 @@ public final class Claim {
     final boolean waits;
     final String thread;
     final CompletableFuture<Long> token = new CompletableFuture<>();
+    final CompletableFuture<Void> delayed = new CompletableFuture<>();
     final CompletableFuture<Void> lost = new CompletableFuture<>();
     final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -23,6 +24,12 @@ public final class Claim {
     GroupCalls.@Nullable Pending command;
 
     long id;
+
+    /** The thread that has made the claim; null in a simulation. */
+    @Nullable
+    Thread maker;
+
+    private boolean transferable;
 
     /** @param waits false if the claim ends at once when the permits are not free */
     public Claim(String resource, int capacity, int permits, boolean waits, String thread) {
@@ -41,6 +48,24 @@ public final class Claim {
     /** Returns a future that completes if the lease ends while the claim holds. */
     public CompletableFuture<Void> lost() {
         return lost;
+    }
+
+    /** Returns a future that completes when the token does, or when the claim has to wait for others or a lease. */
+    public CompletableFuture<?> firstAnswer() {
+        return CompletableFuture.anyOf(token, delayed);
+    }
+
+    /** Records the thread of this claim, and whether another thread can release it. */
+    public void madeBy(Thread caller, boolean passesOn) {
+        maker = caller;
+        transferable = passesOn;
+    }
+
+    /** Returns whether work can be in progress under this claim while a thread closes the instance. */
+    boolean isInUse(Thread closing) {
+        return isGranted()
+                && !released
+                && (transferable || maker == null || (maker.isAlive() && !maker.equals(closing)));
     }
 
     boolean isGranted() {

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The claims of an instance. A claim stays here until the group has removed it, or its lease has ended. */
@@ -35,8 +37,10 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
 
     private boolean asksForGrants;
 
-    /** True from a failed attempt to open a lease until the next lease. */
+    /** True from a failed attempt to open a lease until the next lease, and while the group is new. */
     private boolean unreachable;
+
+    private boolean draining;
 
     ClaimKeeper(GroupCalls calls, SessionClock loop, Consumer<OwnerLease> onGone) {
         this.calls = calls;
@@ -48,10 +52,14 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
         claim.id = ++lastId;
         claims.put(claim.id, claim);
         waiting.incrementAndGet();
-        if (lease != null) {
+        if (draining && !holdingThreads().contains(claim.maker)) {
+            remove(claim, GroupCalls.closedException());
+        } else if (lease != null) {
             sendAcquire(claim, lease);
         } else if (unreachable && !claim.waits) {
             remove(claim, null);
+        } else if (unreachable) {
+            claim.delayed.complete(null);
         }
     }
 
@@ -89,6 +97,7 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
                 grant(claim, in, answer.number());
             } else if (!claim.isGranted()) {
                 queued.add(claim);
+                claim.delayed.complete(null);
                 askForGrants(in);
             }
         });
@@ -199,6 +208,29 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
                 claim.lost.complete(null);
             }
         }
+    }
+
+    /** Fails the waiters and later claims, except those of holders, which may need them to finish their work. */
+    void drain() {
+        draining = true;
+        Set<Thread> holders = holdingThreads();
+        for (Claim claim : List.copyOf(claims.values())) {
+            if (!holders.contains(claim.maker) && claim.token.completeExceptionally(GroupCalls.closedException())) {
+                claim.released = true;
+                release(claim);
+            }
+        }
+    }
+
+    private Set<Thread> holdingThreads() {
+        return claims.values().stream()
+                .filter(claim -> claim.isValid() && claim.maker != null)
+                .map(claim -> claim.maker)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    Stream<Claim> inUse(Thread closing) {
+        return claims.values().stream().filter(claim -> claim.isInUse(closing));
     }
 
     /** Fails the waiters, after the last lease has ended. */

@@ -11,8 +11,9 @@ import java.time.Duration;
  *
  * @param leaveTimeout the longest wait for the group in a close. Without an answer, the lease ends after its time to
  *     live
+ * @param gracePeriod the longest wait for holders and scheduled runs in a close
  */
-public record ClientTimes(Duration timeToLive, Duration requestTimeout, Duration leaveTimeout) {
+public record ClientTimes(Duration timeToLive, Duration requestTimeout, Duration leaveTimeout, Duration gracePeriod) {
     /** The pause before a failed request is sent again. */
     static final long RETRY_NANOS = 100_000_000;
 
@@ -22,8 +23,8 @@ public record ClientTimes(Duration timeToLive, Duration requestTimeout, Duration
     public static final int LISTENERS = 256;
 
     /** The last members that stop have no majority, so a close waits only briefly. */
-    public ClientTimes(Duration timeToLive, Duration requestTimeout) {
-        this(timeToLive, requestTimeout, Duration.ofSeconds(2));
+    public ClientTimes(Duration timeToLive, Duration requestTimeout, Duration gracePeriod) {
+        this(timeToLive, requestTimeout, Duration.ofSeconds(2), gracePeriod);
     }
 
     /** Returns the time for which the sending of a successful renewal keeps the claims valid. */

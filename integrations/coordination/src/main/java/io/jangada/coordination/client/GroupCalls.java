@@ -95,6 +95,17 @@ final class GroupCalls {
         return send(new Pending(() -> link.command(command, timeout)));
     }
 
+    CompletableFuture<Long> newGroupWaitMillis(Duration timeout) {
+        return send(new Pending(() -> link.query(new GroupRequest.GetNewGroupWait(), timeout)))
+                .thenApply(GroupAnswer::number);
+    }
+
+    /** Returns a future that completes when all requests have ended that are in progress at this moment. */
+    CompletableFuture<Void> earlierRequests() {
+        return CompletableFuture.allOf(sent.stream().map(call -> call.answer).toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> null);
+    }
+
     CompletableFuture<GroupAnswer> grants(GroupRequest.AwaitGrants query) {
         return send(new Pending(() -> link.query(query, HELD_TIMEOUT)));
     }

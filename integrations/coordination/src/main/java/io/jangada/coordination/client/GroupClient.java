@@ -3,16 +3,20 @@ package io.jangada.coordination.client;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.session.SessionClock;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** The work of an instance, without blocking. Thread-safe: each method passes its work to the loop. */
 public final class GroupClient {
@@ -20,11 +24,17 @@ public final class GroupClient {
     public record Figures(
             @Nullable String problem, long holding, long waiting, long acquisitions, long losses, long renewals) {}
 
+    /** The wait for holders that a close has notified. */
+    private static final long STOP_NANOS = 1_000_000_000;
+
+    private static final long POLL_NANOS = 10_000_000;
+
     private final ClientTimes times;
     private final SessionClock loop;
     private final GroupCalls calls;
     private final ClaimKeeper claims;
     private final LeaseKeeper leases;
+    private final RepeatedWrites writes;
     private final Set<MapWatch> watches = new HashSet<>();
     private volatile boolean closed;
 
@@ -38,6 +48,7 @@ public final class GroupClient {
         this.calls = new GroupCalls(link, loop, times);
         this.claims = new ClaimKeeper(calls, loop, this::gone);
         this.leases = new LeaseKeeper(instance, times, calls, loop, ownerIds, claims);
+        this.writes = new RepeatedWrites(calls, loop);
         loop.after(0, leases::open);
     }
 
@@ -67,6 +78,18 @@ public final class GroupClient {
         return onLoop(() -> calls.command(command, times.requestTimeout()));
     }
 
+    /** Repeats a conditional write until it has an answer. No command that has already failed takes effect after it. */
+    public void repeat(GroupRequest.Put write) {
+        if (closed) {
+            throw GroupCalls.closedException();
+        }
+        writes.add(write);
+    }
+
+    public void keepWritesIn(Path file) {
+        writes.keepIn(file);
+    }
+
     public CompletableFuture<GroupAnswer> query(GroupRequest query) {
         return onLoop(() -> calls.query(query, times.requestTimeout()));
     }
@@ -80,7 +103,7 @@ public final class GroupClient {
     private CompletableFuture<GroupAnswer> sendOwned(LongFunction<GroupRequest> forOwner, long deadlineNanos) {
         OwnerLease lease = leases.current();
         long restNanos = deadlineNanos - loop.nanoTime();
-        if (closed || restNanos <= 0 || claims.isUnreachable()) {
+        if (closed || restNanos <= 0 || (lease == null && claims.isUnreachable())) {
             return CompletableFuture.failedFuture(
                     closed ? GroupCalls.closedException() : GroupCalls.notSent(leases.problem()));
         } else if (lease == null) {
@@ -105,7 +128,7 @@ public final class GroupClient {
 
     /** Reports the entries of a map and then its changes, until the result is run. */
     public Runnable listen(String map, BiConsumer<String, @Nullable String> listener, Executor callbacks) {
-        MapWatch watch = new MapWatch(map, listener, calls, loop, callbacks);
+        MapWatch watch = new MapWatch(map, listener, calls, loop, callbacks, leases);
         synchronized (watches) {
             if (closed) {
                 throw GroupCalls.closedException();
@@ -127,7 +150,7 @@ public final class GroupClient {
     public Figures figures() {
         OwnerLease lease = leases.current();
         return new Figures(
-                lease == null ? leases.problem() : lease.isValid() ? null : "The lease has lapsed",
+                lease == null || !lease.admitted ? leases.problem() : lease.isValid() ? null : "The lease has lapsed",
                 claims.holding.get(),
                 claims.waiting.get(),
                 claims.acquisitions.get(),
@@ -147,21 +170,63 @@ public final class GroupClient {
         return onLoop(() -> leases.endNow(reason).thenRun(() -> {}));
     }
 
-    /** Ends the lease and fails the waiters. The future completes after the attempt to tell the group. */
+    /** Fails the waiters. The future completes when the holders and the repeated writes are done, or after a time. */
+    public CompletableFuture<Boolean> drain(long nanos) {
+        Thread closing = Thread.currentThread();
+        return onLoop(() -> {
+            claims.drain();
+            return when(
+                    () -> writes.isEmpty() && claims.inUse(closing).findAny().isEmpty(), nanos);
+        });
+    }
+
+    /**
+     * Ends the lease, and notifies the remaining holders. If they stop, the group frees their claims at once. Otherwise
+     * the lease expires there, as after a crash.
+     */
     public CompletableFuture<Void> leave() {
+        Thread closing = Thread.currentThread();
         synchronized (watches) {
             closed = true;
             watches.forEach(MapWatch::stop);
         }
         return onLoop(() -> {
-            CompletableFuture<?> ended = leases.close();
+            List<Claim> held = claims.inUse(closing).toList();
+            if (!held.isEmpty()) {
+                LoggerFactory.getLogger(GroupClient.class)
+                        .warn(
+                                "The instance closes under {} holders, such as that of"
+                                        + " {}. Release them earlier, or raise gracePeriod",
+                                held.size(),
+                                held.get(0).resource);
+            }
+            Supplier<CompletableFuture<?>> endInGroup = leases.close();
             claims.close();
-            return ended.thenRun(() -> {});
+            return when(() -> held.stream().noneMatch(claim -> claim.isInUse(closing)), STOP_NANOS)
+                    .thenCompose(stopped ->
+                            stopped ? endInGroup.get().thenRun(() -> {}) : CompletableFuture.completedFuture(null));
         });
+    }
+
+    /** Returns whether a condition holds within a time. It polls, because the end of a thread has no notification. */
+    private CompletableFuture<Boolean> when(BooleanSupplier condition, long nanos) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        poll(condition, loop.nanoTime() + nanos, result);
+        return result;
+    }
+
+    private void poll(BooleanSupplier condition, long deadlineNanos, CompletableFuture<Boolean> result) {
+        boolean holds = condition.getAsBoolean();
+        if (holds || loop.nanoTime() - deadlineNanos >= 0) {
+            result.complete(holds);
+        } else {
+            loop.after(POLL_NANOS, () -> poll(condition, deadlineNanos, result));
+        }
     }
 
     /** Fails the requests that still have no answer after {@link #leave}. */
     public void close() {
         loop.after(0, calls::close);
+        writes.close();
     }
 }

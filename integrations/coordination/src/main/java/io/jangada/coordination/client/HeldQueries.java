@@ -25,12 +25,18 @@ public final class HeldQueries extends ForwardingNode<SessionReply<GroupAnswer>>
 
     private final CoordinationState state;
     private final SessionClock clock;
+    private final NewGroupWait newGroup;
 
     /** The latest query if it had no news. Only the thread that applies commands uses it. */
     private GroupRequest.@Nullable Held withoutNews;
 
-    public HeldQueries(RaftNode<SessionReply<GroupAnswer>> node, CoordinationState state, SessionClock clock) {
+    public HeldQueries(
+            RaftNode<SessionReply<GroupAnswer>> node,
+            CoordinationState state,
+            SessionClock clock,
+            NewGroupWait newGroup) {
         super(node);
+        this.newGroup = newGroup;
         this.state = state;
         this.clock = clock;
     }
@@ -50,7 +56,9 @@ public final class HeldQueries extends ForwardingNode<SessionReply<GroupAnswer>>
     }
 
     GroupAnswer answer(GroupRequest query) {
-        GroupAnswer answer = state.query(query);
+        GroupAnswer answer = query instanceof GroupRequest.GetNewGroupWait
+                ? newGroup.answer(state, clock.nanoTime())
+                : state.query(query);
         if (query instanceof GroupRequest.Held held && answer.status() == GroupAnswer.Status.WAITING) {
             withoutNews = held;
         }

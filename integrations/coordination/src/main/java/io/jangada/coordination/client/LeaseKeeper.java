@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,7 @@ final class LeaseKeeper {
 
         void ended();
 
-        /** Called when an attempt to open a lease has failed. */
+        /** Called when an attempt to open a lease has failed, or if a new group grants nothing yet. */
         void unreachable();
     }
 
@@ -100,7 +101,8 @@ final class LeaseKeeper {
         long owner = ownerIds.getAsLong();
         calls.urgent(new GroupRequest.Open(owner, instance, times.timeToLive().toMillis()), timeout())
                 .thenApply(GroupAnswer::accepted)
-                .whenComplete((answer, failure) -> {
+                .thenCompose(opened -> calls.newGroupWaitMillis(timeout()))
+                .whenComplete((waitMillis, failure) -> {
                     if (closed) {
                         return;
                     } else if (failure != null) {
@@ -110,10 +112,27 @@ final class LeaseKeeper {
                     OwnerLease lease = new OwnerLease(owner, loop, sentNanos + times.validNanos());
                     current = lease;
                     renewLater(lease, sentNanos);
-                    listener.opened(lease);
+                    if (waitMillis > 0) {
+                        problem = "The group is new. It grants no locks for " + waitMillis + " ms, because holders of a"
+                                + " lost group can still be valid. Wait, or lower newGroupWait on the members";
+                        LOG.info(problem);
+                        listener.unreachable();
+                    }
+                    admit(lease, waitMillis);
                     wakeAwaiting();
                     watch(lease);
                 });
+    }
+
+    private void admit(OwnerLease lease, long waitMillis) {
+        if (lease.equals(current) && waitMillis == 0) {
+            lease.admitted = true;
+            listener.opened(lease);
+        } else if (lease.equals(current)) {
+            // The wait can end earlier on another member, or grow with a longer lease.
+            loop.after(Math.min(waitMillis, 250) * 1_000_000, () -> calls.newGroupWaitMillis(timeout())
+                    .whenComplete((rest, failure) -> admit(lease, failure == null ? rest : Long.MAX_VALUE)));
+        }
     }
 
     private void failedToOpen(Throwable failure) {
@@ -193,10 +212,14 @@ final class LeaseKeeper {
         return calls.urgent(new GroupRequest.Close(lease.owner), timeout());
     }
 
-    CompletableFuture<?> close() {
+    /** Ends the lease here, which notifies the holders. Returns the step that ends it in the group. */
+    Supplier<CompletableFuture<?>> close() {
         closed = true;
         problem = "The Coordination is closed";
         wakeAwaiting();
-        return endNow(problem);
+        OwnerLease lease = current;
+        return lease != null && end(lease, problem)
+                ? () -> endInGroup(lease)
+                : () -> CompletableFuture.completedFuture(null);
     }
 }

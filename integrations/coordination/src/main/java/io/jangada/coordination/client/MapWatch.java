@@ -23,18 +23,22 @@ final class MapWatch {
     private final GroupCalls calls;
     private final SessionClock loop;
     private final Executor callbacks;
+    private final LeaseKeeper leases;
 
     /** The entries that the listener has seen. If changes are missing, it gets the difference to these. */
     private final Map<String, String> seen = new TreeMap<>();
 
     private volatile boolean stopped;
+    private @Nullable OwnerLease lease;
 
     MapWatch(
             String map,
             BiConsumer<String, @Nullable String> listener,
             GroupCalls calls,
             SessionClock loop,
-            Executor callbacks) {
+            Executor callbacks,
+            LeaseKeeper leases) {
+        this.leases = leases;
         this.map = map;
         this.listener = listener;
         this.calls = calls;
@@ -46,10 +50,14 @@ final class MapWatch {
         stopped = true;
     }
 
-    void ask(long afterIndex) {
+    void ask(long seenIndex) {
         if (stopped) {
             return;
         }
+        // Another lease can belong to a new group, in which the index has no meaning.
+        OwnerLease previous = lease;
+        lease = leases.current() == null ? previous : leases.current();
+        long afterIndex = previous == null || previous.equals(lease) ? seenIndex : -1;
         calls.changes(new GroupRequest.AwaitChanges(map, afterIndex, calls.holdMillis))
                 .thenApply(GroupAnswer::accepted)
                 .whenComplete((answer, failure) -> {
@@ -79,7 +87,7 @@ final class MapWatch {
             if (!stopped && !Objects.equals(previous, value)) {
                 listener.accept(key, value);
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.error("A listener of the map {} has failed for the key {}, and gets the next change", map, key, e);
         }
     }

@@ -59,11 +59,21 @@ public final class MemberLink implements GroupLink {
 
     @Override
     public CompletableFuture<GroupAnswer> query(GroupRequest query, Duration timeout) {
-        return read(query, clock.nanoTime() + timeout.toNanos());
+        return read(query, clock.nanoTime() + timeout.toNanos()).thenApply(answer -> {
+            if (query instanceof GroupRequest.GetNewGroupWait
+                    && answer.status() == GroupAnswer.Status.WAITING
+                    && answer.number() == 0) {
+                // The retries of a remote client could reach the next new group, so only members send this.
+                command(NewGroupWait.END, timeout);
+            }
+            return answer;
+        });
     }
 
     private CompletableFuture<GroupAnswer> read(GroupRequest query, long deadlineNanos) {
-        ReadLevel level = query instanceof GroupRequest.Held ? ReadLevel.LOCAL : ReadLevel.LINEARIZABLE;
+        // A listener must not start with a state that is older than its registration.
+        boolean first = query instanceof GroupRequest.AwaitChanges changes && changes.afterIndex() < 0;
+        ReadLevel level = query instanceof GroupRequest.Held && !first ? ReadLevel.LOCAL : ReadLevel.LINEARIZABLE;
         return node.<GroupAnswer>read(level, () -> node.answer(query))
                 .exceptionallyCompose(failure -> restNanos(deadlineNanos) > ClientTimes.RETRY_NANOS
                         ? pause().thenCompose(paused -> read(query, deadlineNanos))

@@ -9,6 +9,9 @@ final class OwnerLease {
     private volatile long validUntilNanos;
     private volatile boolean ended;
 
+    /** True when the instance may send claims, which is after the {@link NewGroupWait}. */
+    volatile boolean admitted;
+
     OwnerLease(long owner, SessionClock clock, long validUntilNanos) {
         this.owner = owner;
         this.clock = clock;

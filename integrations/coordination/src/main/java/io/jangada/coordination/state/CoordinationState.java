@@ -65,6 +65,17 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         return machine;
     }
 
+    public boolean hasGranted() {
+        return lastToken != 0;
+    }
+
+    public long longestTimeToLiveMillis() {
+        return owners.values().stream()
+                .mapToLong(owner -> owner.life.totalMillis)
+                .max()
+                .orElse(0);
+    }
+
     public Wakeups wakeups() {
         return wakeups;
     }

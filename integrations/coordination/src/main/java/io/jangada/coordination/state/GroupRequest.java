@@ -205,6 +205,17 @@ public sealed interface GroupRequest {
         }
     }
 
+    /**
+     * A query whether the group is new. The answer is then {@code WAITING}, with the milliseconds until instances may
+     * send claims. Members of 0.4.0 reject it.
+     */
+    record GetNewGroupWait() implements GroupRequest {
+        @Override
+        public void writeTo(DataOutputStream out) throws IOException {
+            out.writeByte(15);
+        }
+    }
+
     static GroupRequest decode(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         GroupRequest request = read(in);
@@ -247,6 +258,7 @@ public sealed interface GroupRequest {
             case 12 -> new GetClaims(WireText.readName(in), in.readInt());
             case 13 -> new AwaitGrants(in.readLong(), in.readLong(), in.readInt());
             case 14 -> new AwaitChanges(WireText.readName(in), in.readLong(), in.readInt());
+            case 15 -> new GetNewGroupWait();
             default -> throw new IOException("the code " + code + " is unknown");
         };
     }

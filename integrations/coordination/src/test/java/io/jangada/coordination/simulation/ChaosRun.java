@@ -26,18 +26,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed: three members and two remote clients work under partitions, lost and late messages, pauses, restarts and
- * clocks that drift. Each third seed restores backups; the others have wall clocks that differ and are set.
+ * One seed: three members and two remote clients work under partitions, lost and late messages, pauses, closes,
+ * restarts and clocks that drift. Each third seed restores backups and loses the whole group; the others have wall
+ * clocks that differ and are set.
  */
 public final class ChaosRun {
     private static final int INSTANCES = 5;
     private static final long CHAOS = 40_000 * MILLI;
     private static final long HEALING = 30_000 * MILLI;
-    private static final ClientTimes TIMES = new ClientTimes(Duration.ofSeconds(3), Duration.ofSeconds(4));
+    private static final ClientTimes TIMES =
+            new ClientTimes(Duration.ofSeconds(3), Duration.ofSeconds(4), Duration.ofMillis(300));
 
     final HolderLedger ledger = new HolderLedger();
     final List<Operation<GroupRequest, GroupAnswer>> history = new ArrayList<>();
     int restores;
+    int lostGroups;
+    int closesUnderHolders;
 
     private final VirtualGroup group;
     private final SimRandom chance;
@@ -53,6 +57,7 @@ public final class ChaosRun {
     ChaosRun(long seed) {
         this.group = new VirtualGroup(seed);
         this.chance = group.chance;
+        group.newGroupWait = TIMES.timeToLive();
         this.restoring = seed % 3 == 0;
         this.faultPauseNanos = (seed % 2 == 0 ? 1_500 : 4_000) * MILLI;
     }
@@ -114,8 +119,16 @@ public final class ChaosRun {
         int number = victim();
         VirtualProcess process = instance(number).process;
         long duration = chance.between(100, 5_000) * MILLI;
-        int kind = chance.below(6);
-        if (kind == 0 && group.isolated.add(number)) {
+        int kind = chance.below(restoring ? 8 : 7);
+        if (kind == 7) {
+            loseGroup();
+        } else if (kind == 6) {
+            VirtualInstance closing = instance(number);
+            process.run(() -> {
+                closesUnderHolders += Long.signum(closing.client.figures().holding());
+                closing.close(TIMES, () -> restart(closing, duration));
+            });
+        } else if (kind == 0 && group.isolated.add(number)) {
             group.time.after(duration, () -> heal(number));
         } else if (kind == 1) {
             // The last renewals succeed, but their answers are late.
@@ -125,8 +138,7 @@ public final class ChaosRun {
         } else if (kind == 2) {
             process.pause(duration);
         } else if (kind == 3 && process.alive) {
-            process.alive = false;
-            group.time.after(duration, () -> start(number));
+            restart(instance(number), duration);
         } else if (kind >= 4 && restoring) {
             group.leader().ifPresent(leader -> leader.process.run(() -> backUpOrRestore(leader)));
         } else if (kind >= 4 && group.time.now() >= nextClockStep) {
@@ -134,6 +146,24 @@ public final class ChaosRun {
             // The longest step also expires all sessions.
             long step = chance.pick(List.of(-3_600_000L, -5_000L, 5_000L, 60_000L, 900_000L));
             group.leader().ifPresent(leader -> leader.process.wallOffsetMillis += step);
+        }
+    }
+
+    private void restart(VirtualInstance stopped, long afterNanos) {
+        stopped.process.alive = false;
+        group.time.after(afterNanos, () -> {
+            if (instance(stopped.number).equals(stopped)) {
+                start(stopped.number);
+            }
+        });
+    }
+
+    /** All members return with empty disks, while the remote clients continue. */
+    private void loseGroup() {
+        lostGroups++;
+        group.lose();
+        for (int number = 1; number <= VirtualGroup.SIZE; number++) {
+            start(number);
         }
     }
 
@@ -186,6 +216,12 @@ public final class ChaosRun {
             ledger.violations.add("a claim has no thread: " + claims);
         }
         if (!restoring) {
+            for (GroupAnswer.Row row :
+                    state.query(new GroupRequest.GetMap("runs")).rows()) {
+                if (instances.values().stream().anyMatch(instance -> instance.runs.contains(row.name()))) {
+                    ledger.violations.add("a failed release is not repeated: " + row.name());
+                }
+            }
             Budget steps = new Budget(20_000_000, 2_000_000, Duration.ofHours(1));
             CheckResult result = new LinearizabilityChecker<>(new CounterAndMapModel(), steps)
                     .check(history.stream()

@@ -3,8 +3,10 @@ package io.jangada.coordination.simulation;
 import static io.jangada.coordination.simulation.VirtualGroup.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.Timers;
 import io.jangada.coordination.client.Claim;
 import io.jangada.coordination.client.ClientTimes;
+import io.jangada.coordination.state.GroupRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of locks, counters and maps under faults. All times are virtual. */
 final class CoordinationSimulationTest {
-    private static final ClientTimes DEFAULT = new ClientTimes(Duration.ofSeconds(10), Duration.ofSeconds(10));
+    private static final ClientTimes DEFAULT =
+            new ClientTimes(Duration.ofSeconds(10), Duration.ofSeconds(10), Duration.ZERO);
     private static final long SECOND = 1_000 * MILLI;
 
     private final HolderLedger ledger = new HolderLedger();
@@ -25,16 +28,23 @@ final class CoordinationSimulationTest {
         int grants = 0;
         int losses = 0;
         int restores = 0;
+        int lostGroups = 0;
+        int closes = 0;
+        int repeats = 0;
         for (long seed = 1; seed <= seeds; seed++) {
             ChaosRun run = new ChaosRun(seed);
             assertThat(run.run()).as("violations of seed %d", seed).isEmpty();
             grants += run.ledger.grants;
             losses += run.ledger.losses;
             restores += run.restores;
+            lostGroups += run.lostGroups;
+            closes += run.closesUnderHolders;
+            repeats += run.ledger.repeatedReleases;
         }
         assertThat(grants).isGreaterThan(50 * seeds);
         assertThat(losses).isGreaterThan(seeds);
         assertThat(restores).isGreaterThan(seeds / 6);
+        assertThat(List.of(lostGroups, closes, repeats)).allMatch(count -> count > seeds / 6);
     }
 
     @Test
@@ -138,5 +148,22 @@ final class CoordinationSimulationTest {
             assertThat(next.claim().isValid()).as("round %d", round).isTrue();
             holder = next;
         }
+    }
+
+    @Test
+    void aListenerOnALaggingMemberGetsNoReplacedValue() {
+        VirtualGroup group = new VirtualGroup(1);
+        List<VirtualInstance> instances = start(group);
+        List<String> heard = new ArrayList<>();
+        for (String value : List.of("old", "current")) {
+            instances.get(0).client.command(new GroupRequest.Put("map", "key", false, null, value, 0, Timers.NEVER));
+            run(group, 5 * SECOND);
+            group.isolated.add(3);
+        }
+        instances.get(2).client.listen("map", (key, value) -> heard.add(value), Runnable::run);
+        run(group, SECOND);
+        group.isolated.clear();
+        run(group, 10 * SECOND);
+        assertThat(heard).containsExactly("current");
     }
 }

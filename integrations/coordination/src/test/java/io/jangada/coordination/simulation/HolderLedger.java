@@ -13,8 +13,13 @@ final class HolderLedger {
     final List<String> violations = new ArrayList<>();
     private final List<Holder> holders = new ArrayList<>();
     private final Map<String, Long> lastTokens = new HashMap<>();
+
+    /** The holders that a close has notified, and the time on their clocks until which they may still work. */
+    private final Map<Holder, Long> stopping = new HashMap<>();
+
     int grants;
     int losses;
+    int repeatedReleases;
 
     /** The instance that has won the election last. */
     int latestLeader = 1;
@@ -23,7 +28,8 @@ final class HolderLedger {
         grants++;
         latestLeader = holder.resource.equals("election") ? holder.instance : latestLeader;
         holder.claim.lost().thenRun(() -> losses++);
-        holders.removeIf(other -> !other.process.alive || other.claim.lost().isDone());
+        holders.removeIf(other -> !other.process.alive
+                || (other.claim.lost().isDone() && other.process.nanoTime() >= stopping.getOrDefault(other, 0L)));
         int valid = holder.permits;
         int untold = holder.permits;
         for (Holder other : holders) {
@@ -43,6 +49,17 @@ final class HolderLedger {
             violations.add("a token has not grown: " + holder.resource + " has " + token + " after " + last);
         }
         holders.add(holder);
+    }
+
+    void closes(VirtualProcess process, boolean early, long stopNanos) {
+        for (Holder holder : holders) {
+            if (holder.process.equals(process) && holder.claim.isValid()) {
+                stopping.put(holder, process.nanoTime() + Math.min(stopNanos, holder.claim.restNanos()));
+                if (early) {
+                    violations.add("a holder has no grace period: " + holder.resource);
+                }
+            }
+        }
     }
 
     void released(Holder holder) {

@@ -9,6 +9,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,6 +26,17 @@ final class PlantedCoordinationBugsTest {
     private static final Path SOURCES = Path.of("src/main/java/io/jangada/coordination");
     private static final int SEEDS = 300;
 
+    /** Saves the search for the bugs that few seeds find. */
+    private static final Map<Bug, Integer> FIRST_SEEDS = Map.of(
+            Bug.VALID_FROM_THE_ANSWER,
+            41,
+            Bug.NO_MARGIN_FOR_CLOCKS,
+            49,
+            Bug.NO_WAIT_IN_A_NEW_GROUP,
+            33,
+            Bug.A_RELEASE_PASSES_ITS_ACQUISITION,
+            19);
+
     enum Bug {
         VALID_FROM_THE_ANSWER(
                 "client/LeaseKeeper", "lease.extendTo(sentNanos +", "lease.extendTo(loop.nanoTime() +", "holder"),
@@ -38,6 +50,12 @@ final class PlantedCoordinationBugsTest {
                 "restMillis = totalMillis; return false;",
                 "waiter is not served"),
         NO_WAIT_AFTER_A_RESTORE("state/CoordinationState", "claims.suspend();", "", "holder|token has not grown"),
+        NO_WAIT_IN_A_NEW_GROUP(
+                "client/LeaseKeeper", "admit(lease, waitMillis);", "admit(lease, 0);", "holder|token has not grown"),
+        NO_GRACE_PERIOD("client/GroupClient", "claims.inUse(closing).findAny().isEmpty()", "true", "no grace period"),
+        A_CLOSE_RELEASES_UNDER_A_HOLDER(
+                "client/GroupClient", "claim -> claim.isInUse(closing)", "claim -> false", "holder was not told"),
+        ONLY_THE_FIRST_RELEASE_IS_REPEATED("client/RepeatedWrites", "sending = false;", "", "not repeated"),
         TOKENS_ONLY_COUNT(
                 "state/CoordinationState", "logTimeMillis.getAsLong() * TOKENS_PER_MILLI", "0", "token has not grown"),
         A_RELEASE_PASSES_ITS_ACQUISITION(
@@ -88,7 +106,7 @@ final class PlantedCoordinationBugsTest {
         try (URLClassLoader loader = withClassesOf(folder)) {
             var violations = loader.loadClass(ChaosRun.class.getName()).getMethod("violations", long.class);
             List<?> found = List.of();
-            for (long seed = 1; seed <= SEEDS && found.isEmpty(); seed++) {
+            for (long seed = FIRST_SEEDS.getOrDefault(bug, 1); seed <= SEEDS && found.isEmpty(); seed++) {
                 found = (List<?>) violations.invoke(null, seed);
             }
             assertThat(found.toString()).containsPattern(bug.finding);

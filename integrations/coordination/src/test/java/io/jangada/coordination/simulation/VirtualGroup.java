@@ -7,6 +7,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.coordination.client.HeldQueries;
+import io.jangada.coordination.client.NewGroupWait;
 import io.jangada.coordination.state.CoordinationState;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.core.config.RaftConfig;
@@ -60,6 +61,7 @@ final class VirtualGroup {
     final Map<Integer, Long> delays = new HashMap<>();
 
     double loss;
+    Duration newGroupWait = Duration.ZERO;
     private long lastOwner;
     private final Map<Integer, SimDisk> disks = new HashMap<>();
     private final Map<Integer, Member> members = new TreeMap<>();
@@ -92,6 +94,12 @@ final class VirtualGroup {
         members.put(number, member);
         connect(number);
         return member;
+    }
+
+    /** Kills all members and erases their disks. */
+    void lose() {
+        members.values().forEach(member -> member.process.alive = false);
+        disks.clear();
     }
 
     void connect(int number) {
@@ -149,7 +157,7 @@ final class VirtualGroup {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            node = new HeldQueries(local, state, process);
+            node = new HeldQueries(local, state, process, new NewGroupWait(newGroupWait, false));
             local.workers().forEach(worker -> new Turns(worker, process).start());
         }
 

@@ -13,8 +13,10 @@ import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.testkit.history.Operation;
 import io.jangada.testkit.sim.SimRandom;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,11 @@ final class VirtualInstance {
 
     boolean stopping;
 
+    /** The keys of the entries that this instance has tried to put and then to remove, as ShedLock does. */
+    final Set<String> runs = new HashSet<>();
+
+    private boolean closing;
+
     VirtualInstance(VirtualGroup group, int number, VirtualProcess process, ClientTimes times, HolderLedger ledger) {
         this.group = group;
         this.chance = group.chance;
@@ -57,13 +64,45 @@ final class VirtualInstance {
         }
         // One thread waits for a lock that changes its holder only after a fault, as an election does.
         lead();
+        later(500, this::runJob);
         later(500, () -> operate(history));
         client.listen("map", (key, value) -> heard.compute(key, (same, old) -> value), task -> process.after(0, task));
     }
 
+    /** Closes as a Coordination does. The leader of the election ignores it, so it outlasts the grace period. */
+    void close(ClientTimes times, Runnable exit) {
+        if (!closing) {
+            closing = true;
+            long graceEnd = process.nanoTime() + times.gracePeriod().toNanos();
+            client.drain(times.gracePeriod().toNanos()).thenRun(() -> {
+                ledger.closes(
+                        process,
+                        process.nanoTime() < graceEnd,
+                        times.timeToLive().toNanos() / 20);
+                client.leave();
+                process.after(times.leaveTimeout().toNanos(), exit);
+            });
+        }
+    }
+
+    private void runJob() {
+        String key = number + "/" + group.time.now();
+        runs.add(key);
+        GroupRequest.Put release = new GroupRequest.Put("runs", key, true, key, null, 0, Timers.NEVER);
+        client.command(new GroupRequest.Put("runs", key, true, null, key, 0, Timers.NEVER))
+                .thenCompose(locked -> client.command(release))
+                .whenComplete((released, failure) -> {
+                    if (failure != null && !closing) {
+                        ledger.repeatedReleases++;
+                        client.repeat(release);
+                    }
+                    later(500, this::runJob);
+                });
+    }
+
     private void later(long meanMillis, Runnable task) {
         process.after(1 + chance.exponential(meanMillis * MILLI), () -> {
-            if (!stopping) {
+            if (!stopping && !closing) {
                 task.run();
             }
         });
@@ -117,7 +156,7 @@ final class VirtualInstance {
 
     private void keepLeading(HolderLedger.Holder holder) {
         process.after(100 * MILLI, () -> {
-            if (stopping || holder.claim().lost().isDone()) {
+            if (!closing && (stopping || holder.claim().lost().isDone())) {
                 release(holder, this::lead);
             } else {
                 keepLeading(holder);

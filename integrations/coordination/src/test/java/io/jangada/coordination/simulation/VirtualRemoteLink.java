@@ -8,6 +8,7 @@ import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.client.GroupLink;
 import io.jangada.coordination.client.HeldQueries;
 import io.jangada.coordination.client.MemberLink;
+import io.jangada.coordination.client.NewGroupWait;
 import io.jangada.coordination.simulation.VirtualGroup.Member;
 import io.jangada.coordination.state.CoordinationState;
 import io.jangada.coordination.state.GroupAnswer;
@@ -39,7 +40,10 @@ final class VirtualRemoteLink implements GroupLink {
                 });
             }
         };
-        this.sessions = new MemberLink(new HeldQueries(anyMember, new CoordinationState(), process), times, process);
+        this.sessions = new MemberLink(
+                new HeldQueries(anyMember, new CoordinationState(), process, new NewGroupWait(Duration.ZERO, false)),
+                times,
+                process);
     }
 
     private <T> CompletableFuture<T> call(Function<Member, CompletableFuture<T>> request) {
