@@ -77,6 +77,7 @@ public class Jobs {
         List<String> shared = new ArrayList<>(List.of(
                 "--jangada-coordination.roles=importer",
                 "--jangada-coordination.time-to-live=1h",
+                "--jangada-coordination.new-group-wait=0",
                 "--jangada-coordination.request-timeout=2m",
                 "--spring.task.scheduling.pool.size=1",
                 "--server.address=127.0.0.1",

@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /** Copies the properties to the builder of a node. Each error names its property. */
-record BuilderSettings(JangadaProperties properties, GroupProperties group) {
+record BuilderSettings(JangadaProperties properties, GroupProperties group, BeanFactory beans) {
 
     void applyTo(Jangada<?> builder) {
         MemberList list = memberList();
@@ -139,7 +141,22 @@ record BuilderSettings(JangadaProperties properties, GroupProperties group) {
                 snapshots.everyEntries(), snapshots.everyBytes().toBytes());
     }
 
-    private static PeerTls tls(JangadaProperties.Tls files) {
+    static SSLContext bundle(String property, String name, boolean hasFiles, BeanFactory beans) {
+        if (hasFiles) {
+            throw invalid(property, name, "A bundle replaces the files. Omit certificate, key and authorities");
+        }
+        try {
+            return BundleContext.of(property, name, beans);
+        } catch (NoClassDefFoundError | NoSuchMethodError e) {
+            throw invalid(property, name, "It needs Spring Boot 3.2. Upgrade, or set certificate, key and authorities");
+        }
+    }
+
+    private PeerTls tls(JangadaProperties.Tls files) {
+        if (files.bundle() != null) {
+            boolean hasFiles = files.certificate() != null || files.key() != null || files.authorities() != null;
+            return PeerTls.ofContext(bundle("tls.bundle", files.bundle(), hasFiles, beans));
+        }
         String remedy = "TLS needs all three files: certificate, key and authorities";
         return PeerTls.ofFiles(
                 path("tls.certificate", files.certificate(), remedy),

@@ -5,15 +5,21 @@ import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationBuilder;
 import io.jangada.coordination.CoordinationStatus;
+import io.jangada.coordination.Election;
 import io.jangada.remote.RemoteTls;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -23,11 +29,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClas
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.scheduling.TaskScheduler;
 
 /**
  * Starts a {@link Coordination} if {@code jangada-coordination} is on the class path, and adds the adapters for the
@@ -59,12 +68,14 @@ final class CoordinationAutoConfiguration {
         BuilderSettings.set(PREFIX + ".instance-name", own.instanceName(), builder::instanceName);
         BuilderSettings.set(PREFIX + ".time-to-live", own.timeToLive(), builder::timeToLive);
         BuilderSettings.set(PREFIX + ".request-timeout", own.requestTimeout(), builder::requestTimeout);
+        BuilderSettings.set(PREFIX + ".grace-period", own.gracePeriod(), builder::gracePeriod);
+        BuilderSettings.set(PREFIX + ".new-group-wait", own.newGroupWait(), builder::newGroupWait);
         if (own.alone()) {
             return builder.alone().start();
         }
-        BuilderSettings.set(PREFIX + ".client-tls", own.clientTls(), files -> builder.clientTls(tls(files)));
+        BuilderSettings.set(PREFIX + ".client-tls", own.clientTls(), files -> builder.clientTls(tls(files, beans)));
         boolean nodeIsTaken = beans.containsBean("jangadaNode") || beans.containsBean("jangadaHost");
-        MemberList list = nodeIsTaken ? null : new BuilderSettings(properties, listed).memberList();
+        MemberList list = nodeIsTaken ? null : new BuilderSettings(properties, listed, beans).memberList();
         if (!own.connectTo().isEmpty()) {
             builder.connectTo(own.connectTo());
         }
@@ -80,8 +91,9 @@ final class CoordinationAutoConfiguration {
             return builder.start();
         }
         BuilderSettings.set(PREFIX + ".serve-clients", own.serveClients(), builder::serveClients);
+        BuilderSettings.set("directory", properties.directory(), folder -> builder.directory(Path.of(folder)));
         return builder.node(node -> {
-                    new BuilderSettings(properties, listed).applyTo(node);
+                    new BuilderSettings(properties, listed, beans).applyTo(node);
                     customizers.orderedStream().forEach(customizer -> customizer.customize(node));
                 })
                 .start();
@@ -104,12 +116,38 @@ final class CoordinationAutoConfiguration {
         }
     }
 
-    private static RemoteTls tls(CoordinationProperties.ClientTls files) {
+    private static RemoteTls tls(CoordinationProperties.ClientTls files, BeanFactory beans) {
+        if (files.bundle() != null) {
+            boolean hasFiles = files.certificate() != null || files.key() != null || files.authorities() != null;
+            return RemoteTls.ofContext(
+                    BuilderSettings.bundle(PREFIX + ".client-tls.bundle", files.bundle(), hasFiles, beans), true);
+        }
         String remedy = "TLS needs all three files: certificate, key and authorities";
         return RemoteTls.mutual(
                 BuilderSettings.path(PREFIX + ".client-tls.certificate", files.certificate(), remedy),
                 BuilderSettings.path(PREFIX + ".client-tls.key", files.key(), remedy),
                 BuilderSettings.path(PREFIX + ".client-tls.authorities", files.authorities(), remedy));
+    }
+
+    /** A member must vote and a job must run, even if no bean needs them. */
+    @Bean
+    static LazyInitializationExcludeFilter jangadaCoordinationEagerBeans() {
+        return LazyInitializationExcludeFilter.forBeanTypes(Coordination.class, Election.class);
+    }
+
+    /** Makes Spring close the executors first. Their tasks use locks without a dependency that Spring can see. */
+    @Bean
+    ApplicationListener<ContextClosedEvent> jangadaCloseOrder(ConfigurableListableBeanFactory beans) {
+        return closed -> Stream.of(Executor.class, TaskScheduler.class)
+                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, false, false)))
+                .forEach(executor -> {
+                    for (String coordination : beans.getBeanNamesForType(Coordination.class, false, false)) {
+                        if (!List.of(beans.getDependenciesForBean(coordination)).contains(executor)) {
+                            beans.registerDependentBean(coordination, executor);
+                            beans.registerDependentBean("jangadaLockProvider", executor);
+                        }
+                    }
+                });
     }
 
     @Bean
@@ -181,8 +219,8 @@ final class CoordinationAutoConfiguration {
     static final class ForShedLock {
         @Bean
         @ConditionalOnMissingBean
-        LockProvider jangadaLockProvider(Coordination coordination) {
-            return new ShedLockAdapter(coordination);
+        LockProvider jangadaLockProvider(Coordination coordination, CoordinationProperties properties) {
+            return new ShedLockAdapter(coordination, properties.gracePeriod());
         }
     }
 
@@ -197,7 +235,7 @@ final class CoordinationAutoConfiguration {
     static final class ForLeaderEvents {
         @Bean
         LeaderRoles jangadaLeaderRoles(
-                Coordination coordination, CoordinationProperties properties, ApplicationEventPublisher events) {
+                Coordination coordination, CoordinationProperties properties, ApplicationContext events) {
             return new LeaderRoles(coordination, properties.roles(), events);
         }
     }

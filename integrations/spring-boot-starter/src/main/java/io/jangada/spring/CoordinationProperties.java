@@ -19,6 +19,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param instanceName Name of this instance in lists and logs. The default is the process id and the host name.
  * @param timeToLive Time after which the group takes the locks of this instance if it gets no renewal.
  * @param requestTimeout Longest wait for an answer of the group.
+ * @param gracePeriod Longest wait for holders of locks and for scheduled runs at shutdown.
+ * @param newGroupWait Time for which a new group grants no locks. The default is the longest time to live.
  * @param roles Roles of Spring Integration for which this instance is a candidate and publishes leader events.
  */
 @ConfigurationProperties(prefix = CoordinationProperties.PREFIX, ignoreUnknownFields = false)
@@ -31,6 +33,8 @@ record CoordinationProperties(
         @Nullable String instanceName,
         @DefaultValue("10s") Duration timeToLive,
         @DefaultValue("10s") Duration requestTimeout,
+        @DefaultValue("10s") Duration gracePeriod,
+        @Nullable Duration newGroupWait,
         @DefaultValue List<String> roles,
         @Nullable ClientTls clientTls) {
     static final String PREFIX = "jangada-coordination";
@@ -38,11 +42,13 @@ record CoordinationProperties(
     /**
      * The files for mutual TLS between remote clients and members.
      *
+     * @param bundle Name of an SSL bundle with a keystore and a truststore, instead of the files.
      * @param certificate PEM file with the certificate chain of this instance.
      * @param key PEM file with the private key of this instance.
      * @param authorities PEM file with the authorities that sign the certificates of the other side.
      */
     record ClientTls(
+            @Nullable String bundle,
             @Nullable String certificate,
             @Nullable String key,
             @Nullable String authorities) {}

@@ -10,7 +10,9 @@ import io.jangada.micrometer.HostMetrics;
 import io.jangada.micrometer.JangadaMetrics;
 import java.io.IOException;
 import java.util.List;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -36,6 +38,12 @@ public final class JangadaAutoConfiguration {
     @EnableConfigurationProperties({JangadaProperties.class, GroupProperties.class})
     static final class Binding {}
 
+    /** The other members need this one, even if no bean does. */
+    @Bean
+    static LazyInitializationExcludeFilter jangadaEagerBeans() {
+        return LazyInitializationExcludeFilter.forBeanTypes(RaftNode.class, RaftHost.class);
+    }
+
     /** Spring closes the node after the beans that use it, and before the state machine. */
     @Bean
     @ConditionalOnBean(StateMachine.class)
@@ -44,10 +52,11 @@ public final class JangadaAutoConfiguration {
             StateMachine<R> replicated,
             JangadaProperties properties,
             GroupProperties listed,
-            ObjectProvider<JangadaCustomizer> customizers)
+            ObjectProvider<JangadaCustomizer> customizers,
+            BeanFactory beans)
             throws IOException {
         Jangada<R> builder = Jangada.builder(replicated);
-        new BuilderSettings(properties, listed).applyTo(builder);
+        new BuilderSettings(properties, listed, beans).applyTo(builder);
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.start();
     }
@@ -60,9 +69,10 @@ public final class JangadaAutoConfiguration {
             StateMachineFactory<?> machines,
             JangadaProperties properties,
             GroupProperties listed,
-            ObjectProvider<JangadaCustomizer> customizers)
+            ObjectProvider<JangadaCustomizer> customizers,
+            BeanFactory beans)
             throws IOException {
-        BuilderSettings settings = new BuilderSettings(properties, listed);
+        BuilderSettings settings = new BuilderSettings(properties, listed, beans);
         List<JangadaCustomizer> changes = customizers.orderedStream().toList();
         HostBuilder builder = RaftHost.builder().stateMachines(machines, (group, node) -> {
             settings.applyToGroup(node);

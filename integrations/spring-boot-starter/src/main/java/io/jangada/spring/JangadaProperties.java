@@ -66,11 +66,13 @@ record JangadaProperties(
     /**
      * The files for TLS between the nodes.
      *
+     * @param bundle Name of an SSL bundle with a keystore and a truststore, instead of the files.
      * @param certificate PEM file with the certificate chain of this node.
      * @param key PEM file with the private key of this node.
      * @param authorities PEM file with the authorities that sign the certificates of the nodes.
      */
     record Tls(
+            @Nullable String bundle,
             @Nullable String certificate,
             @Nullable String key,
             @Nullable String authorities) {}

@@ -6,11 +6,14 @@ import io.jangada.coordination.ElectionListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.springframework.context.ApplicationEventPublisher;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
+import org.springframework.integration.support.SmartLifecycleRoleController;
 
 /** Joins an election for each role, and publishes the leader events of Spring Integration. */
 final class LeaderRoles implements SmartLifecycle {
@@ -19,13 +22,28 @@ final class LeaderRoles implements SmartLifecycle {
 
     private final Coordination coordination;
     private final List<String> roles;
-    private final ApplicationEventPublisher events;
+    private final ApplicationContext events;
     private final List<Election> elections = new ArrayList<>();
+    private final List<SmartLifecycleRoleController> controllers;
 
-    LeaderRoles(Coordination coordination, List<String> roles, ApplicationEventPublisher events) {
+    LeaderRoles(Coordination coordination, List<String> roles, ApplicationContext events) {
         this.coordination = coordination;
         this.roles = roles;
         this.events = events;
+        this.controllers = events.getBeanProvider(SmartLifecycleRoleController.class).stream()
+                .toList();
+    }
+
+    private void publish(AbstractLeaderEvent event) {
+        try {
+            events.publishEvent(event);
+        } catch (Throwable e) {
+            LoggerFactory.getLogger(Coordination.class).error("A listener of {} has failed", event, e);
+            // Spring skips the remaining listeners, but the endpoints must follow the role.
+            for (SmartLifecycleRoleController endpoints : controllers) {
+                endpoints.onApplicationEvent(event);
+            }
+        }
     }
 
     private final class RoleContext implements Context, ElectionListener {
@@ -40,12 +58,12 @@ final class LeaderRoles implements SmartLifecycle {
 
         @Override
         public void elected(long token) {
-            events.publishEvent(new OnGrantedEvent(election.join(), this, role));
+            publish(new OnGrantedEvent(election.join(), this, role));
         }
 
         @Override
         public void revoked() {
-            events.publishEvent(new OnRevokedEvent(election.join(), this, role));
+            publish(new OnRevokedEvent(election.join(), this, role));
         }
 
         @Override

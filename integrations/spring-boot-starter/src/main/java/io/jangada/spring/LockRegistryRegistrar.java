@@ -33,13 +33,18 @@ final class LockRegistryRegistrar implements ImportBeanDefinitionRegistrar {
             beans.registerDependentBean(coordination.getBeanName(), NAME);
             return lockRegistry(coordination.getBeanInstance());
         });
+        definition.setPrimary(true);
         registry.registerBeanDefinition(NAME, definition);
+        if (LockRegistry.class.getTypeParameters().length > 0) {
+            registry.registerBeanDefinition(
+                    "jangadaDistributedLockRegistry", DistributedLockAdapter.registryOver(NAME, beans));
+        }
     }
 
     private static Object lockRegistry(Coordination coordination) {
         LockRegistry<FencedLock> locks = key -> {
             if (key instanceof String name) {
-                return coordination.lock(name);
+                return coordination.lock(LockNames.of(name));
             }
             throw new IllegalArgumentException("The key of a lock is " + key + ", which is no String. Pass a text that"
                     + " is equal on all instances");

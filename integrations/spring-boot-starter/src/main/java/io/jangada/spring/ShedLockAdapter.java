@@ -1,25 +1,41 @@
 package io.jangada.spring;
 
+import io.jangada.api.error.RaftException;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.SharedMap;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The locks of ShedLock as entries of a map. Its contract has fixed times, which also hold after the death of the
  * holder, so the entries end with a time and not with a lease.
  */
-final class ShedLockAdapter implements ExtensibleLockProvider {
+final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
     private final SharedMap locks;
     private final String instance;
+    private final Duration gracePeriod;
 
-    ShedLockAdapter(Coordination coordination) {
+    /** The attempts and runs in progress. The lock of this object guards both fields. */
+    private final Set<Held> running = new HashSet<>();
+
+    private boolean closed;
+
+    ShedLockAdapter(Coordination coordination, Duration gracePeriod) {
+        this.gracePeriod = gracePeriod;
         this.locks = coordination.map("shedlock");
         this.instance = coordination.instanceName();
     }
@@ -34,39 +50,123 @@ final class ShedLockAdapter implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
-        Instant end = configuration.getLockAtMostUntil();
-        String own = entry(end);
-        String other = locks.until(end).putIfAbsent(configuration.getName(), own);
-        // The group removes an entry a little after its end, at any time between these requests.
-        while (other != null && hasEnded(other)) {
-            locks.compareAndSet(configuration.getName(), other, null);
-            other = locks.until(end).putIfAbsent(configuration.getName(), own);
+        Held lock = new Held(configuration);
+        synchronized (this) {
+            if (closed) {
+                return Optional.empty();
+            }
+            running.removeIf(Held::isOver);
+            running.add(lock);
         }
-        return other == null ? Optional.of(new Held(configuration, own)) : Optional.empty();
+        boolean acquired = false;
+        try {
+            acquired = lock.acquire();
+            return acquired ? Optional.of(lock) : Optional.empty();
+        } finally {
+            if (!acquired) {
+                finished(lock);
+            }
+        }
+    }
+
+    private synchronized void finished(Held lock) {
+        running.remove(lock);
+        notifyAll();
+    }
+
+    /** Skips further runs, and waits for those on other threads, so that they can still unlock. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        running.removeIf(lock -> lock.isOver() || lock.thread.equals(Thread.currentThread()));
+        long deadlineNanos = System.nanoTime() + gracePeriod.toNanos();
+        try {
+            while (!running.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        running.forEach(lock -> LoggerFactory.getLogger(Coordination.class)
+                .warn(
+                        "The job {} still runs, so its lock lasts until lockAtMostFor."
+                                + " Raise jangada-coordination.grace-period",
+                        lock.name));
     }
 
     private final class Held extends AbstractSimpleLock {
+        private final Thread thread = Thread.currentThread();
+        private final String name;
         private final String own;
 
-        Held(LockConfiguration configuration, String own) {
+        /** The values that the entry can have: its own, and those of extensions with an unknown outcome. */
+        private final List<String> values = new CopyOnWriteArrayList<>();
+
+        Held(LockConfiguration configuration) {
             super(configuration);
-            this.own = own;
+            this.name = LockNames.of(configuration.getName());
+            this.own = entry(configuration.getLockAtMostUntil());
+            values.add(own);
+        }
+
+        boolean isOver() {
+            return !lockConfiguration.getLockAtMostUntil().isAfter(ClockProvider.now());
+        }
+
+        boolean acquire() {
+            SharedMap ending = locks.until(lockConfiguration.getLockAtMostUntil());
+            try {
+                String other = ending.putIfAbsent(name, own);
+                // The group removes an entry a little after its end, at any time between these requests.
+                while (other != null && hasEnded(other)) {
+                    locks.compareAndSet(name, other, null);
+                    other = ending.putIfAbsent(name, own);
+                }
+                return other == null && !isOver();
+            } catch (RaftException e) {
+                if (!e.hadNoEffect()) {
+                    locks.compareAndSetLater(name, own, null);
+                }
+                throw e;
+            }
         }
 
         @Override
         protected void doUnlock() {
             Instant end = lockConfiguration.getLockAtLeastUntil();
-            locks.until(end)
-                    .compareAndSet(
-                            lockConfiguration.getName(), own, end.isAfter(ClockProvider.now()) ? entry(end) : null);
+            String rest = end.isAfter(ClockProvider.now()) ? entry(end) : null;
+            try {
+                replace(end, rest);
+            } catch (RaftException e) {
+                values.forEach(value -> locks.until(end).compareAndSetLater(name, value, rest));
+            } finally {
+                finished(this);
+            }
+        }
+
+        /** Tries the oldest value first, because a late extension only replaces a value by a later one. */
+        private boolean replace(Instant end, @Nullable String next) {
+            return values.stream().anyMatch(value -> locks.until(end).compareAndSet(name, value, next));
         }
 
         @Override
-        protected Optional<SimpleLock> doExtend(LockConfiguration next) {
-            String extended = entry(next.getLockAtMostUntil());
-            return !hasEnded(own) && locks.until(next.getLockAtMostUntil()).compareAndSet(next.getName(), own, extended)
-                    ? Optional.of(new Held(next, extended))
-                    : Optional.empty();
+        protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
+            Held next = new Held(configuration);
+            boolean extended;
+            try {
+                extended = !values.stream().allMatch(ShedLockAdapter::hasEnded)
+                        && replace(configuration.getLockAtMostUntil(), next.own)
+                        && !next.isOver();
+            } catch (RaftException e) {
+                if (!e.hadNoEffect()) {
+                    values.add(next.own);
+                }
+                throw e;
+            }
+            synchronized (ShedLockAdapter.this) {
+                finished(this);
+                return extended && running.add(next) ? Optional.of(next) : Optional.empty();
+            }
         }
     }
 }

@@ -7,18 +7,32 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationExtension;
+import io.jangada.coordination.Election;
 import io.jangada.coordination.FencedLock;
 import io.jangada.ports.FreePorts;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.x509.CertificateProfile;
+import io.jangada.transport.x509.CertificateProfile.Use;
+import io.jangada.transport.x509.KeyedCertificate;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import javax.net.ssl.SSLContext;
 import net.javacrumbs.shedlock.core.LockAssert;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
@@ -30,11 +44,17 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.annotation.Order;
 import org.springframework.integration.annotation.EndpointId;
 import org.springframework.integration.annotation.Role;
 import org.springframework.integration.annotation.ServiceActivator;
@@ -46,6 +66,7 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
+import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -137,6 +158,7 @@ class CoordinationStarterTest {
                 .properties(
                         "spring.main.banner-mode=off",
                         "jangada-coordination.time-to-live=1h",
+                        "jangada-coordination.new-group-wait=0",
                         "jangada-coordination.request-timeout=1m");
     }
 
@@ -267,5 +289,164 @@ class CoordinationStarterTest {
             assertThat(alone.getBean(Coordination.class).lock("a").tryLock()).isTrue();
             assertThat(alone.getBean(LockRegistry.class)).isInstanceOf(DefaultLockRegistry.class);
         }
+    }
+
+    record Registries(
+            LockRegistry<DistributedLock> distributed,
+            LockRegistry<FencedLock> fenced,
+            LockRegistry<Lock> plain,
+            LockRegistry<?> any) {}
+
+    @Test
+    void eachTypeOfRegistryHasTheSameLocks() throws Exception {
+        try (var application = inTestGroup("first", Registries.class).run()) {
+            Registries all = application.getBean(Registries.class);
+            assertThat(application.getBeanFactory().createBean(Registries.class))
+                    .isEqualTo(all);
+            DistributedLock lock = all.distributed.obtain("a");
+            assertThat(lock.tryLock(Duration.ofMinutes(1), Duration.ofMinutes(1)))
+                    .isTrue();
+            assertThat(all.fenced.obtain("a").isHeldByCurrentThread()).isTrue();
+            assertThat(List.of(all.plain.obtain("a"), all.any.obtain("a"))).hasOnlyElementsOfType(FencedLock.class);
+            lock.unlock();
+            assertThat(all.fenced.obtain("a").isHeldByCurrentThread()).isFalse();
+        }
+    }
+
+    @Test
+    void keysOfAnyLengthAreDistinctLocks() {
+        try (var application = inTestGroup("first").run()) {
+            LockRegistry<?> locks = application.getBean(LockRegistry.class);
+            String start = "incoming/".repeat(30);
+            for (String key : List.of(start + "a", start + "a", start + "b", start + "?", start + "\ud800", "")) {
+                assertThat(locks.obtain(key).tryLock()).isTrue();
+            }
+            assertThat(application.getBean(Coordination.class).claims("")).hasSize(5);
+        }
+    }
+
+    static class FailingListener {
+        final BlockingQueue<AbstractLeaderEvent> events = new LinkedBlockingQueue<>();
+
+        @EventListener
+        @Order(0)
+        void fail(AbstractLeaderEvent event) throws IOException {
+            events.add(event);
+            throw new IOException("planned");
+        }
+    }
+
+    @Test
+    void aFailingListenerChangesNeitherTheRoleNorItsEndpoints() throws Exception {
+        try (var application = inTestGroup("first", WithRole.class, FailingListener.class)
+                .properties("jangada-coordination.roles=importer")
+                .run()) {
+            awaitRunning(application, true);
+            assertThat(application.getBean(FailingListener.class).events).hasSize(1);
+            group.cutOff(application.getBean(Coordination.class));
+            awaitRunning(application, false);
+        }
+    }
+
+    static class WithElection {
+        final CountDownLatch runs = new CountDownLatch(1);
+
+        @Bean
+        Election job(Coordination coordination) {
+            return coordination.runOnOne("job", token -> runs.countDown());
+        }
+    }
+
+    @Test
+    void aJobStartsWithLazyInitialization() throws Exception {
+        try (var application = inTestGroup("first", WithElection.class)
+                .lazyInitialization(true)
+                .run()) {
+            application.getBean(WithElection.class).runs.await();
+        }
+    }
+
+    /** Unlocks at its shutdown, as a scheduler does that waits for a run. */
+    static class LastRun implements Executor, AutoCloseable {
+        Runnable end = () -> {};
+
+        @Override
+        public void execute(Runnable task) {
+            end = task;
+        }
+
+        @Override
+        public void close() {
+            end.run();
+        }
+    }
+
+    @Test
+    void theCoordinationClosesAfterTheExecutors() {
+        Coordination closing = group.instance("first");
+        try (var application = application()
+                .initializers((GenericApplicationContext context) -> {
+                    context.registerBean(LastRun.class, LastRun::new);
+                    context.registerBean(Coordination.class, () -> closing);
+                })
+                .run()) {
+            LockConfiguration job = new LockConfiguration(Instant.now(), "a", Duration.ofHours(1), Duration.ZERO);
+            application
+                    .getBean(LastRun.class)
+                    .execute(application.getBean(LockProvider.class).lock(job).orElseThrow()::unlock);
+        }
+        assertThat(group.instance("second").map("shedlock").entries()).isEmpty();
+    }
+
+    private static SslBundle bundle(KeyedCertificate signer) throws Exception {
+        KeyedCertificate own = signer.issue(
+                CertificateProfile.tls("n", List.of("127.0.0.1"), Set.of(Use.SERVER, Use.CLIENT), Duration.ofDays(1)));
+        return SslBundle.of(new PemSslStoreBundle(
+                PemSslStoreDetails.forCertificate(own.certificatePem()).withPrivateKey(own.keyPem()),
+                PemSslStoreDetails.forCertificate(signer.certificatePem())));
+    }
+
+    private static SslBundle bundle() throws Exception {
+        return bundle(KeyedCertificate.selfSigned(CertificateProfile.authority("ca", Duration.ofDays(1))));
+    }
+
+    private static SpringApplicationBuilder with(SslBundle bundle) {
+        return application()
+                .properties("jangada-coordination.client-tls.bundle=own")
+                .initializers((GenericApplicationContext context) -> context.registerBean(
+                        DefaultSslBundleRegistry.class, () -> new DefaultSslBundleRegistry("own", bundle)));
+    }
+
+    @Test
+    void membersAndClientsUseTheCurrentSslBundle(@TempDir Path folder) throws Exception {
+        List<String> addresses = FreePorts.addresses(3);
+        SslBundle renewed = bundle();
+        SSLContext context = renewed.createSslContext();
+        try (var member = with(bundle())
+                        .properties(
+                                "jangada.id=1", "jangada.directory=" + folder.resolve("1"), "jangada.tls.bundle=own")
+                        .properties("jangada.members.1=" + addresses.get(0), "jangada.members.2=" + addresses.get(1))
+                        .properties("jangada-coordination.serve-clients=" + addresses.get(2))
+                        .run();
+                Coordination peer = Coordination.builder()
+                        .self(2, addresses.get(1))
+                        .peer(1, addresses.get(0))
+                        .directory(folder.resolve("2"))
+                        .node(node -> node.tls(PeerTls.ofContext(context)))
+                        .start();
+                var client = with(renewed)
+                        .properties("jangada-coordination.connect-to=" + addresses.get(2))
+                        .run()) {
+            assertThat(peer.status().connected()).isFalse();
+            member.getBean(DefaultSslBundleRegistry.class).updateBundle("own", renewed);
+            assertThat(client.getBean(Coordination.class).counter("c").addAndGet(1))
+                    .isOne();
+        }
+        assertThatThrownBy(with(SslBundle.of(SslStoreBundle.NONE))::run)
+                .rootCause()
+                .hasMessageContaining("truststore");
+        assertThatThrownBy(with(renewed).properties("jangada-coordination.client-tls.bundle=other")::run)
+                .rootCause()
+                .hasMessageContainingAll("client-tls.bundle", "spring.ssl.bundle");
     }
 }

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
@@ -45,8 +46,10 @@ class JangadaPropertiesTest {
         "tls.certificate, n1.crt, tls.key, all three files"
     })
     void anErrorNamesThePropertyAndTheRemedy(String name, String value, String reported, String remedy) {
-        BuilderSettings settings =
-                new BuilderSettings(bind(name, value), new GroupProperties(List.of(), "", List.of(), "", false));
+        BuilderSettings settings = new BuilderSettings(
+                bind(name, value),
+                new GroupProperties(List.of(), "", List.of(), "", false),
+                new DefaultListableBeanFactory());
         assertThatThrownBy(() -> settings.applyTo(Jangada.builder(new StarterTest.Counter())))
                 .hasMessageContainingAll("jangada." + reported + " ", remedy);
     }
@@ -83,7 +86,8 @@ class JangadaPropertiesTest {
         Binder binder = new Binder(new MapConfigurationPropertySource(all));
         return new BuilderSettings(
                 binder.bindOrCreate("jangada", JangadaProperties.class),
-                binder.bindOrCreate(GroupProperties.PREFIX, GroupProperties.class));
+                binder.bindOrCreate(GroupProperties.PREFIX, GroupProperties.class),
+                new DefaultListableBeanFactory());
     }
 
     @Test

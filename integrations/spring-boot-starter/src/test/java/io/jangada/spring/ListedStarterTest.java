@@ -43,7 +43,10 @@ class ListedStarterTest {
 
     private SpringApplicationBuilder coordinated(String self, String members) {
         return application(CoordinationStarterTest.Plain.class, self, members)
-                .properties("jangada-coordination.client-port-offset=2", "jangada-coordination.time-to-live=1h");
+                .properties(
+                        "jangada-coordination.client-port-offset=2",
+                        "jangada-coordination.time-to-live=1h",
+                        "jangada-coordination.new-group-wait=0");
     }
 
     private SpringApplicationBuilder replicated(String self, String members) {

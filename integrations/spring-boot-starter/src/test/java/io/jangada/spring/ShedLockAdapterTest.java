@@ -3,10 +3,15 @@ package io.jangada.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationExtension;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -25,8 +30,8 @@ final class ShedLockAdapterTest {
     final CoordinationExtension group = new CoordinationExtension();
 
     private final Coordination instance = group.instance("first");
-    private final LockProvider first = new ShedLockAdapter(instance);
-    private final LockProvider second = new ShedLockAdapter(group.instance("second"));
+    private final ShedLockAdapter first = new ShedLockAdapter(instance, HOUR);
+    private final LockProvider second = new ShedLockAdapter(group.instance("second"), HOUR);
 
     @AfterEach
     void resetClock() {
@@ -83,5 +88,64 @@ final class ShedLockAdapterTest {
         assertThat(second.lock(job("a", Duration.ZERO))).isEmpty();
         afterMinutes(121);
         assertThat(longer.extend(HOUR, Duration.ZERO)).isEmpty();
+    }
+
+    @Test
+    void aLockThatEndsBeforeItsGrantIsNotReturned() {
+        LockConfiguration early = job("a", Duration.ZERO);
+        afterMinutes(61);
+        assertThat(first.lock(early)).isEmpty();
+    }
+
+    @Test
+    void aFailedUnlockIsRepeated() throws Exception {
+        SimpleLock lock = first.lock(job("a", Duration.ZERO)).orElseThrow();
+        group.cutOff(instance);
+        lock.unlock();
+        assertThat(second.lock(job("a", Duration.ZERO))).isEmpty();
+        group.reconnect(instance);
+        while (second.lock(job("a", Duration.ZERO)).isEmpty()) {
+            Thread.sleep(5);
+        }
+    }
+
+    @Test
+    void anAttemptWithAnUnknownOutcomeLeavesNoLock() throws Exception {
+        try (Coordination slow = Coordination.builder()
+                .alone()
+                .requestTimeout(Duration.ofSeconds(1))
+                .start()) {
+            LockProvider locks = new ShedLockAdapter(slow, HOUR);
+            BlockingQueue<String> changes = new LinkedBlockingQueue<>();
+            slow.map("shedlock").listen((key, value) -> changes.add(key + (value == null ? " free" : " taken")));
+            SimpleLock held = locks.lock(job("extended", Duration.ZERO)).orElseThrow();
+            assertThat(changes.take()).isEqualTo("extended taken");
+            CompletableFuture<Boolean> stalled = new CompletableFuture<>();
+            CompletableFuture<Boolean> proceed = new CompletableFuture<>();
+            slow.node().orElseThrow().read(() -> stalled.complete(true) && proceed.join());
+            stalled.join();
+            try {
+                assertThatThrownBy(() -> locks.lock(job("a", HOUR))).isInstanceOf(OutcomeUnknownException.class);
+                assertThatThrownBy(() -> held.extend(HOUR, Duration.ZERO)).isInstanceOf(OutcomeUnknownException.class);
+            } finally {
+                proceed.complete(true);
+            }
+            held.unlock();
+            assertThat(List.of(changes.take(), changes.take(), changes.take(), changes.take()))
+                    .containsExactlyInAnyOrder("a taken", "a free", "extended taken", "extended free");
+        }
+    }
+
+    @Test
+    void aCloseWaitsForTheUnlockAndSkipsFurtherRuns() throws Exception {
+        SimpleLock lock = first.lock(job("a", Duration.ZERO)).orElseThrow();
+        Thread closing = new Thread(first::close);
+        closing.start();
+        while (closing.getState() != Thread.State.TIMED_WAITING) {
+            Thread.sleep(5);
+        }
+        assertThat(first.lock(job("b", Duration.ZERO))).isEmpty();
+        lock.extend(HOUR, Duration.ZERO).orElseThrow().unlock();
+        closing.join();
     }
 }
