@@ -26,6 +26,7 @@ import io.jangada.testkit.sim.Operations;
 import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.testkit.sim.store.NodeDisk;
 import io.jangada.testkit.sim.world.Counts;
+import io.jangada.testkit.sim.world.Pause;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -306,10 +307,10 @@ public final class GroupOnHost {
     }
 
     /** Reports the stores of the starting node to the checkers, and returns stores that report their changes. */
-    LocalNode.Ports observe(NodeConfig config, LocalNode.Ports ports, Clock clock) throws IOException {
+    LocalNode.Ports observe(NodeConfig config, LocalNode.Ports ports, Clock clock, Pause pause) throws IOException {
         incarnation = config.raft().options().incarnation();
         SimNodeStart.Stores stores =
-                SimNodeStart.observe(host.id(), world, ports.storage(), ports.snapshots(), onlyCheckpoint -> {
+                SimNodeStart.observe(host.id(), world, ports.storage(), ports.snapshots(), pause, onlyCheckpoint -> {
                     if (!onlyCheckpoint) {
                         host.writesSynced();
                     }

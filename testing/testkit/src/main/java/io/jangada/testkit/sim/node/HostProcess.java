@@ -114,7 +114,7 @@ final class HostProcess implements HostEnvironment {
     public LocalNode.Ports portsOf(NodeConfig config, LocalNode.Ports ports) throws IOException {
         starting = host.replicaOf(config.group());
         return requireNonNull(starting, "the simulation has not placed this group")
-                .observe(config, ports, clock.pausable(pause));
+                .observe(config, ports, clock.pausable(pause), pause);
     }
 
     @Override
@@ -311,7 +311,7 @@ final class HostProcess implements HostEnvironment {
         private void plan(long atNanos) {
             if (atNanos < plannedNanos) {
                 plannedNanos = atNanos;
-                world.scheduler().at(atNanos, () -> {
+                pause.schedule(task, atNanos, chance, () -> {
                     if (plannedNanos == atNanos && !ended) {
                         plannedNanos = Long.MAX_VALUE;
                         woken = false;

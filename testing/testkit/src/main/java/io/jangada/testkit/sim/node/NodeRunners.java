@@ -31,6 +31,7 @@ final class NodeRunners {
     private final SimRandom chance;
     private final Host host;
     private boolean calm;
+    private long loopTurns;
 
     NodeRunners(SimWorld world, SimProcess running, DriftingClock clock, Pause pause, SimRandom chance, Host host) {
         this.world = world;
@@ -123,7 +124,7 @@ final class NodeRunners {
             }
             plannedNanos = atNanos;
             long mine = ++ticket;
-            world.scheduler().at(atNanos, () -> {
+            pause.schedule(task, atNanos, chance, () -> {
                 if (mine == ticket && !host.isOver()) {
                     plannedNanos = Long.MAX_VALUE;
                     woken = false;
@@ -141,8 +142,13 @@ final class NodeRunners {
                 // The loop is paused within its turn, but this part may already use its effects. So report them first.
                 host.loopTurned();
             }
+            long loopTurnsBefore = loopTurns;
             long deadline = pause.turn(task, clock, nowNanos -> running.run(part, nowNanos));
             if (part == SimProcess.Part.LOOP) {
+                loopTurns++;
+            }
+            // A node that has failed within the turn of another part can stop only after it.
+            if (loopTurns != loopTurnsBefore) {
                 host.loopTurned();
             }
             if (wokenInPause) {

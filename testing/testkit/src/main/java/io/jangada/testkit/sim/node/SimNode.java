@@ -158,7 +158,7 @@ public final class SimNode {
         retired = false;
         Pause pause = new Pause(world);
         SimNodeStart.Stores stores = new SimNodeStart(host, disk, world)
-                .open(() -> host.start(ofHost -> attachHost(ofHost, pause), pause, factory));
+                .open(pause, () -> host.start(ofHost -> attachHost(ofHost, pause), pause, factory));
         if (stores == null) {
             return;
         }

@@ -16,10 +16,12 @@ import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Harm;
 import io.jangada.testkit.sim.HostEvent;
 import io.jangada.testkit.sim.store.DiskDamager;
+import io.jangada.testkit.sim.store.IntactLog;
 import io.jangada.testkit.sim.store.NodeDisk;
 import io.jangada.testkit.sim.store.ObservedSnapshots;
 import io.jangada.testkit.sim.store.ObservedStorage;
 import io.jangada.testkit.sim.store.SimFolders;
+import io.jangada.testkit.sim.world.Pause;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,21 +56,29 @@ final class SimNodeStart {
 
     /** Opens the disk. If that fails, reports a violation and returns null. */
     @Nullable
-    Stores open(HostStart hostStart) {
+    Stores open(Pause pause, HostStart hostStart) {
         NodeId id = host.id();
         try {
             decay();
             disk.prepareStart();
             if (!world.plan().has(Activity.HOSTS)) {
                 SegmentedLog log = disk.open();
-                return observe(id, world, log, SnapshotFiles.open(log, disk.snapshotOptions()), disk::synced);
+                IntactLog intact = new IntactLog(id, disk, world);
+                return observe(
+                        id, world, log, SnapshotFiles.open(log, disk.snapshotOptions()), pause, onlyCheckpoint -> {
+                            disk.synced(onlyCheckpoint);
+                            intact.check();
+                        });
             }
             SharedLogView log = hostStart.start();
-            return observe(id, world, log, SnapshotFiles.open(log, disk.snapshotOptions(), 0), onlyCheckpoint -> {
-                if (!onlyCheckpoint) {
-                    host.writesSynced();
-                }
-            });
+            IntactLog intact = new IntactLog(id, disk, world);
+            return observe(
+                    id, world, log, SnapshotFiles.open(log, disk.snapshotOptions(), 0), pause, onlyCheckpoint -> {
+                        intact.check();
+                        if (!onlyCheckpoint) {
+                            host.writesSynced();
+                        }
+                    });
         } catch (IOException e) {
             world.checks()
                     .report(new SafetyViolation(
@@ -84,7 +94,12 @@ final class SimNodeStart {
      * @param afterSync gets whether a completed sync had only a checkpoint
      */
     static Stores observe(
-            NodeId id, SimWorld world, Storage storage, SnapshotStore snapshots, Consumer<Boolean> afterSync)
+            NodeId id,
+            SimWorld world,
+            Storage storage,
+            SnapshotStore snapshots,
+            Pause pause,
+            Consumer<Boolean> afterSync)
             throws IOException {
         LogState recovered = storage.recovered();
         List<Entry> entries = recovered.lastIndex() < recovered.firstIndex()
@@ -93,8 +108,9 @@ final class SimNodeStart {
         SnapshotMeta newest = snapshots.newest().orElse(null);
         traceRecovery(id, world, recovered, newest == null ? 0 : newest.index());
         world.checks().started(id, recovered, entries, salvaged(storage, recovered), newest);
+        IntactLog.checkRecovery(id, recovered, world);
         return new Stores(
-                new ObservedStorage(id, storage, afterSync, world), new ObservedSnapshots(id, snapshots, world));
+                new ObservedStorage(id, storage, pause, afterSync, world), new ObservedSnapshots(id, snapshots, world));
     }
 
     /** Damages the disk of the stopped node at random. The shared log of a host affects all its groups. */

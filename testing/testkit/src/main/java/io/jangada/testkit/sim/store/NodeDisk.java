@@ -65,6 +65,10 @@ public final class NodeDisk {
         return folders;
     }
 
+    SimDisk logFolder() {
+        return folders.open(logFolder);
+    }
+
     /** Returns the incarnation of the data folder; 0 before it is opened for the first time. */
     public long incarnation() {
         return incarnation;

@@ -10,6 +10,7 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.testkit.check.SafetyChecks;
 import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.world.Counts;
+import io.jangada.testkit.sim.world.Pause;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import java.util.List;
@@ -21,13 +22,15 @@ public final class ObservedStorage implements Storage {
     private final Storage storage;
     private final SafetyChecks checks;
     private final Counts stats;
+    private final Pause pause;
     private final Consumer<Boolean> afterSync;
     private boolean hasUnsyncedBatches;
 
     /** @param afterSync gets whether a completed sync had only a checkpoint */
-    public ObservedStorage(NodeId node, Storage storage, Consumer<Boolean> afterSync, SimWorld world) {
+    public ObservedStorage(NodeId node, Storage storage, Pause pause, Consumer<Boolean> afterSync, SimWorld world) {
         this.afterSync = afterSync;
         this.node = node;
+        this.pause = pause;
         this.storage = storage;
         this.checks = world.checks();
         this.stats = world.stats();
@@ -65,6 +68,7 @@ public final class ObservedStorage implements Storage {
 
     @Override
     public void sync() throws IOException {
+        pause.beforeSync();
         storage.sync();
         checks.synced(node);
         afterSync.accept(!hasUnsyncedBatches);

@@ -14,11 +14,13 @@ import java.util.zip.CRC32C;
 
 /** Finds the intact tables on the disk of a shared log ({@code docs/internals/formats/shared-log.md}). */
 public final class SharedLogTables {
-    private static final int BLOCK_BYTES = 4 << 10;
+    static final int BLOCK_BYTES = 4 << 10;
     private static final int SEGMENT_ID_AT = 40;
     private static final int RECORD_MAGIC = 0x4a524543;
-    private static final int HEADER_BYTES = 144;
-    private static final int TABLE_FLAG = 8192;
+    static final int HEADER_BYTES = 144;
+    static final int TABLE_FLAG = 8192;
+    static final int SEQUENCE_AT = 16;
+    static final int FLAGS_AT = 52;
     private static final long COMPLETE = 1;
 
     /** A table with each group that has changed since the record {@code from}, in the blocks between two offsets. */
@@ -77,16 +79,20 @@ public final class SharedLogTables {
     private static void addTables(SimDisk disk, String file, List<Table> tables) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(disk.contents(file));
         for (int at = 2 * BLOCK_BYTES; at + HEADER_BYTES <= bytes.limit(); at += BLOCK_BYTES) {
-            if (bytes.getInt(at) == RECORD_MAGIC && (bytes.getInt(at + 52) & TABLE_FLAG) != 0 && isIntact(bytes, at)) {
+            if ((bytes.getInt(at + FLAGS_AT) & TABLE_FLAG) != 0 && isIntact(bytes, at)) {
                 int end = (at + HEADER_BYTES + bytes.getInt(at + 8) + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
                 if (isReadable(disk, file, at, end)) {
-                    tables.add(new Table(file, at, end, bytes.getLong(at + 16), bytes.getLong(at + 32)));
+                    tables.add(new Table(file, at, end, bytes.getLong(at + SEQUENCE_AT), bytes.getLong(at + 32)));
                 }
             }
         }
     }
 
-    private static boolean isIntact(ByteBuffer bytes, int at) {
+    /** Returns whether an intact record, mark or end starts at this offset of a segment. */
+    static boolean isIntact(ByteBuffer bytes, int at) {
+        if (at + HEADER_BYTES > bytes.limit() || bytes.getInt(at) != RECORD_MAGIC) {
+            return false;
+        }
         // One of the two headers of the segment may be damaged.
         if (!hasIntactHeader(bytes, at, bytes.getLong(SEGMENT_ID_AT))
                 && !hasIntactHeader(bytes, at, bytes.getLong(BLOCK_BYTES + SEGMENT_ID_AT))) {

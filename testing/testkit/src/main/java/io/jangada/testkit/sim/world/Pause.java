@@ -1,20 +1,36 @@
 package io.jangada.testkit.sim.world;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.testkit.sim.SimProcess;
+import io.jangada.testkit.sim.SimRandom;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Pauses a process between two turns, or within a turn when a part calls the clock or the network. The call returns
  * when the pause ends; until then, the rest of the simulation continues.
+ *
+ * <p>It also runs some turns of other parts between a write of the journal and its sync, as their threads would.
  */
 public final class Pause {
     /** A part of the node of one group. */
     public record Task(GroupId group, SimProcess.Part part) {}
 
+    /** The longest time for which a turn waits for a sync. */
+    private static final long OVERLAP_NANOS = 1_000_000;
+
     private final SimWorld world;
+    /** The turns that wait for the next sync of the log. */
+    private final Queue<Runnable> overlapping = new ArrayDeque<>();
+
+    private long nextSyncNanos;
+    /** The number of turns that have started and not ended. */
+    private int openTurns;
     /** The part that is running a turn. */
     private @Nullable Task inTurn;
 
@@ -97,12 +113,14 @@ public final class Pause {
     public long turn(Task part, Clock clock, LongUnaryOperator turn) {
         Task outer = inTurn;
         inTurn = part;
+        openTurns++;
         try {
             long nowNanos = clock.nanoTime();
             afterCall();
             return turn.applyAsLong(nowNanos);
         } finally {
             inTurn = outer;
+            openTurns--;
         }
     }
 
@@ -118,6 +136,34 @@ public final class Pause {
                 && world.checks().violation() == null
                 && world.scheduler().runNext()) {
             // The other nodes continue.
+        }
+    }
+
+    /** Schedules the start of a turn. If a sync follows soon, the turn may run within that of the journal. */
+    public void schedule(Task task, long atNanos, SimRandom chance, Runnable start) {
+        if (task.part() == SimProcess.Part.JOURNAL) {
+            boolean hasPassed = nextSyncNanos <= world.scheduler().now();
+            nextSyncNanos = hasPassed ? atNanos : Math.min(nextSyncNanos, atNanos);
+        } else if (atNanos < nextSyncNanos && nextSyncNanos - atNanos < OVERLAP_NANOS && chance.chance(0.25)) {
+            long syncNanos = nextSyncNanos;
+            world.scheduler().at(atNanos, () -> overlapping.add(start));
+            // The journal may have nothing to sync.
+            world.scheduler().at(syncNanos, this::runOverlapping);
+            return;
+        }
+        world.scheduler().at(atNanos, start);
+    }
+
+    /** Called between a write of the log and its sync. No time may pass, because a shared log holds its lock. */
+    public void beforeSync() {
+        if (openTurns == 1 && plannedPart == null && requireNonNull(inTurn).part() == SimProcess.Part.JOURNAL) {
+            runOverlapping();
+        }
+    }
+
+    private void runOverlapping() {
+        while (!overlapping.isEmpty()) {
+            overlapping.remove().run();
         }
     }
 }
