@@ -53,6 +53,10 @@ final class EtcdClient implements AutoCloseable {
         return request.send(leader(), key(ThreadLocalRandom.current().nextInt(KEYS)), randomValue(bytes));
     }
 
+    GrpcConnection member(int member) {
+        return members.get(member);
+    }
+
     GrpcConnection leader() {
         return members.get(leader);
     }

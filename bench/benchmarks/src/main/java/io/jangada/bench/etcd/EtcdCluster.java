@@ -1,6 +1,7 @@
 package io.jangada.bench.etcd;
 
 import io.jangada.bench.BenchFolder;
+import io.jangada.bench.measure.DelayProxy;
 import io.jangada.bench.measure.FreePorts;
 import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.measure.Processes;
@@ -27,14 +28,18 @@ final class EtcdCluster implements AutoCloseable {
     private final EtcdClient client;
     private final List<String> command;
     private final List<Integer> peerPorts;
+    private final DelayProxy proxy;
+    private final List<Integer> advertisedPorts;
     private final List<Integer> clientPorts;
     private final Path folder;
 
-    private EtcdCluster(List<String> command, int size, Path folder) throws IOException {
+    private EtcdCluster(List<String> command, int size, Path folder, Duration roundTrip) throws IOException {
         List<Integer> ports = FreePorts.take(2 * size);
         this.command = command;
         this.folder = folder;
         peerPorts = ports.subList(0, size);
+        proxy = new DelayProxy(roundTrip);
+        advertisedPorts = proxy.forward(peerPorts);
         clientPorts = ports.subList(size, 2 * size);
         client = new EtcdClient(clientPorts);
     }
@@ -49,7 +54,12 @@ final class EtcdCluster implements AutoCloseable {
      * @param command a program with the flags of etcd
      */
     static EtcdCluster start(List<String> command, int size, Path folder) throws IOException {
-        EtcdCluster cluster = new EtcdCluster(command, size, folder);
+        return start(command, size, folder, Duration.ZERO);
+    }
+
+    /** Starts members with this round trip between them. */
+    static EtcdCluster start(List<String> command, int size, Path folder, Duration roundTrip) throws IOException {
+        EtcdCluster cluster = new EtcdCluster(command, size, folder, roundTrip);
         try {
             for (int member = 0; member < size; member++) {
                 cluster.members.add(cluster.launch(member, "new"));
@@ -65,9 +75,9 @@ final class EtcdCluster implements AutoCloseable {
     private Process launch(int member, String state) throws IOException {
         List<String> peers = new ArrayList<>();
         for (int other = 0; other < peerPorts.size(); other++) {
-            peers.add("node-" + other + "=" + url(peerPorts.get(other)));
+            peers.add("node-" + other + "=" + url(advertisedPorts.get(other)));
         }
-        String peer = url(peerPorts.get(member));
+        String peer = url(advertisedPorts.get(member));
         List<String> line = new ArrayList<>(command);
         line.addAll(List.of(
                 "--name",
@@ -75,7 +85,7 @@ final class EtcdCluster implements AutoCloseable {
                 "--data-dir",
                 folder.resolve("node-" + member).toString()));
         line.addAll(List.of("--listen-client-urls", clientUrl(member), "--advertise-client-urls", clientUrl(member)));
-        line.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
+        line.addAll(List.of("--listen-peer-urls", url(peerPorts.get(member)), "--initial-advertise-peer-urls", peer));
         line.addAll(List.of("--initial-cluster", String.join(",", peers), "--initial-cluster-state", state));
         ProcessBuilder process = new ProcessBuilder(line)
                 .redirectErrorStream(true)
@@ -107,7 +117,7 @@ final class EtcdCluster implements AutoCloseable {
                 .call(
                         "/etcdserverpb.Cluster/MemberAdd",
                         MemberAddRequest.newBuilder()
-                                .addPeerURLs(url(peerPorts.get(member)))
+                                .addPeerURLs(url(advertisedPorts.get(member)))
                                 .build())
                 .join();
         members.set(member, launch(member, "existing"));
@@ -120,6 +130,10 @@ final class EtcdCluster implements AutoCloseable {
 
     EtcdClient client() {
         return client;
+    }
+
+    ProcessHandle process(int member) {
+        return members.get(member).toHandle();
     }
 
     Processes processes() {
@@ -152,6 +166,7 @@ final class EtcdCluster implements AutoCloseable {
         client.close();
         members.forEach(Process::destroyForcibly);
         members.forEach(member -> member.onExit().join());
+        proxy.close();
     }
 
     private void awaitReady(Duration limit) throws IOException {

@@ -2,6 +2,8 @@ package io.jangada.bench.group;
 
 import io.jangada.bench.report.Table;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
 /** A measurement of Jangada alone, whose result is one table. */
@@ -11,7 +13,8 @@ enum BenchScenario {
     SLOW_DISK,
     CATCH_UP,
     SNAPSHOT,
-    LEADER_CHANGE,
+    LONG_ROUND_TRIP,
+    SLOW_SYNC,
     COSTS,
     PAYLOAD,
     OUTSTANDING,
@@ -26,7 +29,15 @@ enum BenchScenario {
             case SLOW_DISK -> new Disturbances(setup).slowDisk();
             case CATCH_UP -> new Disturbances(setup).catchUp();
             case SNAPSHOT -> new Disturbances(setup).snapshot();
-            case LEADER_CHANGE -> new Disturbances(setup).leaderChange();
+            case LONG_ROUND_TRIP ->
+                ReplicationRates.run(
+                        "Round trip of 60 ms", setup, Duration.ofMillis(60), List.of(NodeControl.LONG_LOG));
+            case SLOW_SYNC ->
+                ReplicationRates.run(
+                        "Log syncs of 5 ms",
+                        setup,
+                        Duration.ZERO,
+                        List.of(NodeControl.LONG_LOG, NodeControl.SLOW_DISK, NodeControl.SLOW_SYNC));
             case COSTS -> Costs.run(setup);
             case PAYLOAD -> new Sweeps(setup).payload();
             case OUTSTANDING -> new Sweeps(setup).outstanding();

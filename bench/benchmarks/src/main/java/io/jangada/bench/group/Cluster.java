@@ -1,13 +1,16 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.DelayProxy;
 import io.jangada.bench.measure.FreePorts;
 import io.jangada.bench.measure.Load;
 import io.jangada.bench.measure.Measured;
 import io.jangada.bench.measure.MeasuredProcess;
+import io.jangada.bench.measure.NodeProgram;
 import io.jangada.bench.measure.Processes;
 import io.jangada.bench.measure.RuntimeWork;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,9 +27,12 @@ public final class Cluster implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final List<MeasuredProcess> nodes = new ArrayList<>();
+    private final DelayProxy proxy;
     private long commandBytes;
 
-    private Cluster() {}
+    private Cluster(Duration roundTrip) {
+        proxy = new DelayProxy(roundTrip);
+    }
 
     /** Starts three nodes with the default heap in subfolders of {@code folder}. */
     static Cluster start(Library library, Path folder) throws IOException {
@@ -35,11 +41,21 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts nodes with a {@link Library#command} in subfolders of {@code folder}. */
     public static Cluster start(List<String> command, int members, Path folder) throws IOException {
-        Cluster cluster = new Cluster();
+        return start(command, members, folder, Duration.ZERO);
+    }
+
+    /** Starts nodes with this round trip between them. */
+    static Cluster start(List<String> command, int members, Path folder, Duration roundTrip) throws IOException {
+        Cluster cluster = new Cluster(roundTrip);
         try {
             List<Integer> ports = FreePorts.take(members);
+            List<Integer> advertised = cluster.proxy.forward(ports);
             for (int number = 1; number <= members; number++) {
-                cluster.nodes.add(MeasuredProcess.start(command, number, folder, ports));
+                List<String> line = new ArrayList<>(command);
+                if (!roundTrip.isZero()) {
+                    line.add(1, "-D" + NodeProgram.LISTEN + "=" + ports.get(number - 1));
+                }
+                cluster.nodes.add(MeasuredProcess.start(line, number, folder, advertised));
             }
             cluster.leader();
             return cluster;
@@ -136,6 +152,7 @@ public final class Cluster implements AutoCloseable {
             }
         } finally {
             nodes.forEach(MeasuredProcess::kill);
+            proxy.close();
         }
     }
 

@@ -20,6 +20,7 @@ final class JangadaNode implements BenchedNode {
         CountingMachine machine = new CountingMachine(commands);
         Jangada<Boolean> builder =
                 Jangada.builder(machine).directory(folder).self(NodeId.of(self), address(ports, self));
+        builder.listen("127.0.0.1:" + Integer.getInteger(NodeProgram.LISTEN, ports.get(self - 1)));
         control = new NodeControl(withPeers(builder, self, ports), machine, folder);
         node = control.node();
     }
@@ -56,6 +57,11 @@ final class JangadaNode implements BenchedNode {
     @Override
     public CompletableFuture<?> propose(byte[] command) {
         return node.propose(command);
+    }
+
+    @Override
+    public CompletableFuture<?> read() {
+        return node.readBarrier();
     }
 
     @Override

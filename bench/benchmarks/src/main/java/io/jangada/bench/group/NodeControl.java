@@ -6,7 +6,6 @@ import io.jangada.bench.measure.Load;
 import io.jangada.cli.load.ClosedLoop;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.SnapshotLimits;
-import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
@@ -29,6 +28,9 @@ final class NodeControl {
 
     /** The system property for a node whose log is on a {@link ScaledDisk}. */
     static final String SLOW_DISK = "jangada.bench.slowDisk";
+
+    /** The system property for a {@link ScaledDisk} whose syncs take at least 5 ms. */
+    static final String SLOW_SYNC = "jangada.bench.slowSync";
 
     /** The length of a long log after a snapshot. */
     static final int TRAILING_ENTRIES = 1_000;
@@ -53,7 +55,10 @@ final class NodeControl {
         }
         if (Boolean.getBoolean(SLOW_DISK)) {
             builder.logStore(owner -> SegmentedLog.open(
-                    new ScaledDisk(RealDisk.open(Path.of(folder + "-log")), slowdown),
+                    new ScaledDisk(
+                            RealDisk.open(Path.of(folder + "-log")),
+                            slowdown,
+                            Boolean.getBoolean(SLOW_SYNC) ? 5_000_000 : 0),
                     new LogIdentity(owner.cluster(), owner.node()),
                     LogOptions.DEFAULT));
         }
@@ -69,7 +74,6 @@ final class NodeControl {
         RaftStatus status = node.status().raft();
         Object answer =
                 switch (request) {
-                    case "id" -> status.self().value();
                     case "term" -> status.term();
                     case "entries" -> status.lastIndex() - status.firstIndex() + 1;
                     case "flood" -> Flood.run(node::propose, Load.of(argument));
@@ -80,9 +84,6 @@ final class NodeControl {
                     case "retries" -> retries.get();
                     case "slow" -> slowdown.getAndSet(Integer.parseInt(argument));
                     case "snapshot" -> snapshot(Integer.parseInt(argument));
-                    case "transfer" ->
-                        node.transferLeadership(NodeId.of(Long.parseLong(argument)), LIMIT)
-                                .join();
                     default -> throw new IllegalStateException("unknown request " + request);
                 };
         return answer.toString();

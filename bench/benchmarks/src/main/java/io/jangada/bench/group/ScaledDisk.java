@@ -12,10 +12,12 @@ import java.util.concurrent.locks.LockSupport;
 /** A disk whose writes and syncs of files take a multiple of their real time. */
 final class ScaledDisk extends ForwardingDisk {
     private final AtomicInteger factor;
+    private final long minSyncNanos;
 
-    ScaledDisk(Disk disk, AtomicInteger factor) {
+    ScaledDisk(Disk disk, AtomicInteger factor, long minSyncNanos) {
         super(disk);
         this.factor = factor;
+        this.minSyncNanos = minSyncNanos;
     }
 
     @Override
@@ -42,18 +44,18 @@ final class ScaledDisk extends ForwardingDisk {
         public void write(ByteBuffer source, long position) throws IOException {
             long begin = System.nanoTime();
             super.write(source, position);
-            delay(begin);
+            delay(begin, 0);
         }
 
         @Override
         public void force(boolean metadata) throws IOException {
             long begin = System.nanoTime();
             super.force(metadata);
-            delay(begin);
+            delay(begin, minSyncNanos);
         }
 
-        private void delay(long begin) {
-            long end = begin + (System.nanoTime() - begin) * factor.get();
+        private void delay(long begin, long minNanos) {
+            long end = begin + Math.max(minNanos, (System.nanoTime() - begin) * factor.get());
             boolean parked = false;
             for (long wait = end - System.nanoTime(); wait > 0; wait = end - System.nanoTime()) {
                 LockSupport.parkNanos(wait);

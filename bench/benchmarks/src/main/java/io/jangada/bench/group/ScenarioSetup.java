@@ -3,6 +3,7 @@ package io.jangada.bench.group;
 import io.jangada.bench.BenchFolder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -28,10 +29,17 @@ record ScenarioSetup(Path parent, int heapMebibytes, int warmUpSeconds, int seco
      */
     void withCluster(int members, List<String> properties, Measurement measurement)
             throws IOException, InterruptedException {
+        withCluster(members, Duration.ZERO, properties, measurement);
+    }
+
+    /** Measures a cluster with this round trip between its nodes. */
+    void withCluster(int members, Duration roundTrip, List<String> properties, Measurement measurement)
+            throws IOException, InterruptedException {
         String[] options =
                 properties.stream().map(name -> "-D" + name + "=true").toArray(String[]::new);
         Path folder = BenchFolder.begin(parent);
-        try (Cluster cluster = Cluster.start(Library.JANGADA.command(heapMebibytes, options), members, folder)) {
+        try (Cluster cluster =
+                Cluster.start(Library.JANGADA.command(heapMebibytes, options), members, folder, roundTrip)) {
             // The compilers of all nodes share the cores.
             cluster.warmUp(warmUpSeconds * members / Cluster.NODES);
             measurement.run(cluster);

@@ -1,6 +1,7 @@
 package io.jangada.bench.measure;
 
 import java.io.IOException;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,11 +17,21 @@ public interface BenchedNode extends AutoCloseable {
     boolean leads();
 
     /**
-     * Replicates a command. Called only on the leader.
+     * Replicates a command. Called only on the leader, unless the library forwards commands.
      *
      * @return completes when the leader has applied the command
      */
     CompletableFuture<?> propose(byte[] command);
+
+    /** Returns the number of the node that accepts commands instead of this one, or 0 if that is unknown. */
+    default OptionalInt redirect() {
+        return OptionalInt.empty();
+    }
+
+    /** Completes when a read at this node is linearizable. */
+    default CompletableFuture<?> read() {
+        throw new UnsupportedOperationException("the benchmark has no reads for this library");
+    }
 
     /** Returns the number and the checksum of the applied commands, from {@code CommandCount.toString}. */
     String state();

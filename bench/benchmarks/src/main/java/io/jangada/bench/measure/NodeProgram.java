@@ -25,12 +25,16 @@ import java.util.concurrent.CompletionException;
  *   <li>{@code allocated}, {@code compiler}: the values of {@link RuntimeWork} since the start
  *   <li>{@code heap}: the bytes of the heap and of direct buffers that are in use after a garbage collection
  *   <li>{@code load} with a {@link Load}: executes the load and returns the {@link Load.Result}
+ *   <li>{@code serve} with a port: opens a {@link RequestPort}
  *   <li>others: see {@link BenchedNode#control}
  * </ul>
  *
  * <p>If a request fails, the answer is {@link #FAILED} and the reason.
  */
 public final class NodeProgram {
+    /** The system property with the port on which a node listens, if its address is that of a {@link DelayProxy}. */
+    public static final String LISTEN = "jangada.bench.listen";
+
     static final String FAILED = "failed: ";
 
     /** Keeps the last value of threads that have ended, so that the sum never decreases. */
@@ -78,6 +82,10 @@ public final class NodeProgram {
                 case "allocated" -> Long.toString(allocatedBytes());
                 case "compiler" ->
                     Long.toString(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
+                case "serve" -> {
+                    RequestPort.serve(node, Integer.parseInt(argument));
+                    yield "serving";
+                }
                 case "heap" -> Long.toString(liveBytes());
                 case "load" -> Load.of(argument).run(node::propose).toString();
                 default -> node.control(request, argument);

@@ -22,7 +22,7 @@ public record Table(String title, String explanation, List<String> columns, List
     }
 
     /** Returns the text of a value. Numbers below 100 have three significant digits, larger ones are rounded. */
-    static String text(@Nullable Object value) {
+    public static String text(@Nullable Object value) {
         if (value == null) {
             return "–";
         }

@@ -5,19 +5,23 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.jangada.bench.group.CommandCount;
 import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.NodeProgram;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +31,7 @@ final class JRaftNode implements BenchedNode {
     private final RaftGroupService service;
     private final Node node;
     private final String changes;
+    private final List<Integer> ports;
 
     /**
      * Starts a node.
@@ -43,6 +48,7 @@ final class JRaftNode implements BenchedNode {
             @Nullable RpcServer server,
             String changes) {
         this.changes = changes;
+        this.ports = ports;
         Configuration members = new Configuration();
         ports.forEach(port -> members.addPeer(new PeerId("127.0.0.1", port)));
         options.setInitialConf(members);
@@ -65,7 +71,18 @@ final class JRaftNode implements BenchedNode {
         NodeProgram.run(
                 args,
                 (self, folder, ports) -> new JRaftNode(
-                        "bench", peer(ports, self), folder, ports, new NodeOptions(), null, "default options"));
+                        "bench",
+                        peer(ports, self),
+                        folder,
+                        ports,
+                        new NodeOptions(),
+                        proxiedServer(),
+                        "default options"));
+    }
+
+    private static @Nullable RpcServer proxiedServer() {
+        Integer port = Integer.getInteger(NodeProgram.LISTEN);
+        return port == null ? null : RaftRpcServerFactory.createAndStartRaftRpcServer(new Endpoint("127.0.0.1", port));
     }
 
     @Override
@@ -88,6 +105,24 @@ final class JRaftNode implements BenchedNode {
         Proposal proposal = new Proposal();
         node.apply(new Task(ByteBuffer.wrap(command), proposal));
         return proposal.result;
+    }
+
+    @Override
+    public OptionalInt redirect() {
+        PeerId leader = node.getLeaderId();
+        return leads() ? OptionalInt.empty() : OptionalInt.of(leader == null ? 0 : ports.indexOf(leader.getPort()) + 1);
+    }
+
+    @Override
+    public CompletableFuture<?> read() {
+        Proposal read = new Proposal();
+        node.readIndex(new byte[0], new ReadIndexClosure() {
+            @Override
+            public void run(Status status, long index, byte[] context) {
+                read.run(status);
+            }
+        });
+        return read.result;
     }
 
     @Override

@@ -1,0 +1,60 @@
+package io.jangada.bench.etcd;
+
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.Members;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** An {@link EtcdCluster} with default settings, whose clients use one key. */
+public final class ServerMembers implements Members {
+    private final ServerProgram program;
+    private final EtcdCluster cluster;
+
+    public ServerMembers(ServerProgram program, Path folder, Duration roundTrip) throws IOException {
+        this.program = program;
+        this.cluster = EtcdCluster.start(program.command(ServerProgram.QUOTA_BYTES), COUNT, folder, roundTrip);
+    }
+
+    @Override
+    public String settings() throws IOException, InterruptedException {
+        return program.settings(ServerProgram.QUOTA_BYTES);
+    }
+
+    @Override
+    public int leader() throws IOException {
+        cluster.client().findLeader();
+        return cluster.client().leaderIndex();
+    }
+
+    @Override
+    public boolean call(int member, Members.Request request, Duration timeout) {
+        EtcdRequest kind = request == Members.Request.READ ? EtcdRequest.LINEARIZABLE_RANGE : EtcdRequest.PUT;
+        return kind.send(cluster.client().member(member), EtcdClient.key(0), EtcdClient.randomValue(Load.SMALL))
+                .handle((response, failure) -> failure == null)
+                .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+    }
+
+    @Override
+    public ProcessHandle process(int member) {
+        return cluster.process(member);
+    }
+
+    @Override
+    public void stop(int member) {
+        process(member).destroy();
+        process(member).onExit().orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    @Override
+    public void restart(int member) throws IOException {
+        cluster.restart(member);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
