@@ -23,7 +23,7 @@ public record Limits(
         long maxTailBytes,
         int maxPendingReads) {
 
-    public static final Limits DEFAULT = new Limits(2 << 20, 1 << 20, 64, 16L << 20, 64L << 20, 32L << 20, 100_000);
+    public static final Limits DEFAULT = new Limits(2 << 20, 1 << 20, 1_024, 16L << 20, 64L << 20, 32L << 20, 100_000);
 
     public Limits {
         atLeast("maxCommandBytes", maxCommandBytes, 1);

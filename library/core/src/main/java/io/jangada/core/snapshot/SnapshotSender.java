@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Sends a snapshot to one follower, in chunks (Figure 13, sender).
  *
  * <p>The first message is a query: an empty chunk at offset 0. The follower answers with the number of bytes that it
- * already has. Then chunks follow one by one, each after the response to the previous one and a pause that limits the
- * rate. If a message or the connection is lost, the sender repeats the query, so the transfer resumes where it stopped.
+ * already has. Then chunks follow within a {@link ChunkWindow}, with pauses that limit the rate. If a message or the
+ * connection is lost, the sender repeats the query, so the transfer resumes where it stopped.
  */
 public final class SnapshotSender {
     private static final byte[] NO_BYTES = new byte[0];
@@ -26,7 +26,7 @@ public final class SnapshotSender {
         QUERYING,
         /** The chunk at {@code offset} is being read from the disk. */
         READING,
-        /** The chunk at {@code offset} was sent and not answered yet. */
+        /** The window is full, or the last chunk was sent. */
         SENT,
         /** The chunk at {@code offset} follows at {@code resumeAtNanos}. */
         PAUSING,
@@ -35,10 +35,16 @@ public final class SnapshotSender {
     }
 
     private final NodeId peer;
+    private final ChunkWindow window = new ChunkWindow();
     private State state = State.IDLE;
     private @Nullable SnapshotMeta snapshot;
+    /** The first byte that was not sent. */
     private long offset;
-    private long sentAtNanos;
+    /** The first byte that the follower lacks. */
+    private long wantedOffset;
+    /** The time of the latest request or progress. */
+    private long activeAtNanos;
+
     private long resumeAtNanos;
     private long rejectedIndex;
     /** True if the follower has answered in the open transfer. */
@@ -69,6 +75,7 @@ public final class SnapshotSender {
     public void stop() {
         state = State.IDLE;
         snapshot = null;
+        window.clear();
     }
 
     /** Returns the time of the next chunk or query, or {@code otherDeadlineNanos} if that is earlier. */
@@ -82,7 +89,7 @@ public final class SnapshotSender {
         switch (state) {
             case IDLE -> query(source, nowNanos, out);
             case QUERYING, SENT -> {
-                if (nowNanos - sentAtNanos >= source.retryNanos()) {
+                if (nowNanos - activeAtNanos >= source.retryNanos()) {
                     query(source, nowNanos, out);
                 }
             }
@@ -104,6 +111,7 @@ public final class SnapshotSender {
     /** Repeats the query: messages on the previous connection are lost, and the follower may have restarted. */
     public void onPeerConnected(SnapshotSource source, long nowNanos, Effects out) {
         if (state != State.FAILED) {
+            window.clear();
             query(source, nowNanos, out);
         }
     }
@@ -114,13 +122,17 @@ public final class SnapshotSender {
         }
         SnapshotMeta current = snapshot;
         // A started transfer continues even if a newer snapshot exists, as long as entries can follow the old one.
-        if (current == null || offset == 0 || !source.reachesLog(current)) {
+        if (current == null || wantedOffset == 0 || !source.reachesLog(current)) {
             answered &= source.newest().equals(current);
             current = source.newest();
             snapshot = current;
             offset = 0;
+            wantedOffset = 0;
+            window.clear();
             resumeAtNanos = nowNanos;
         }
+        // The unanswered chunks may only be slow.
+        window.shrink();
         state = State.QUERYING;
         send(source, current, 0, NO_BYTES, nowNanos, out);
     }
@@ -139,16 +151,41 @@ public final class SnapshotSender {
         long wanted = response.nextOffset();
         // A response to a chunk must ask for a higher offset. A lower one is late, or the follower has lost bytes: then
         // it gets no answer, and the timeout leads to a new query.
-        boolean timely = state == State.QUERYING || (state == State.SENT && wanted > offset);
+        boolean timely = state == State.QUERYING || (!window.isEmpty() && wanted > wantedOffset);
         if (timely && !answered && !source.reachesLog(current)) {
             // The log was compacted during the query.
             query(source, nowNanos, out);
         } else if (timely && wanted >= 0 && wanted <= current.sizeBytes()) {
+            if (!answered) {
+                window.fit(nowNanos - activeAtNanos, source);
+            }
             answered = true;
-            offset = wanted;
-            state = State.PAUSING;
+            activeAtNanos = nowNanos;
+            advance(wanted, current);
             proceed(source, nowNanos, out);
         }
+    }
+
+    private void advance(long wanted, SnapshotMeta current) {
+        wantedOffset = wanted;
+        if (!window.acknowledge(wanted)) {
+            // The follower has missed a chunk or skips a file, so it discards the chunks in flight.
+            window.clear();
+            offset = wanted;
+            state = State.PAUSING;
+            return;
+        }
+        if (state != State.QUERYING) {
+            window.grow();
+        }
+        if (state != State.READING) {
+            planNextChunk(current);
+        }
+    }
+
+    private void planNextChunk(SnapshotMeta current) {
+        boolean waits = window.isFull() || (offset == current.sizeBytes() && !window.isEmpty());
+        state = waits ? State.SENT : State.PAUSING;
     }
 
     private void next(SnapshotSource source, long nowNanos, Effects out) {
@@ -195,18 +232,21 @@ public final class SnapshotSender {
     }
 
     private void sendChunk(SnapshotSource source, SnapshotMeta current, byte[] chunk, long nowNanos, Effects out) {
-        state = State.SENT;
         resumeAtNanos = nowNanos + source.pauseNanos(chunk.length);
         send(source, current, offset, chunk, nowNanos, out);
+        offset += chunk.length;
+        window.add(offset);
+        planNextChunk(current);
     }
 
     private void send(SnapshotSource source, SnapshotMeta current, long at, byte[] chunk, long nowNanos, Effects out) {
-        sentAtNanos = nowNanos;
+        activeAtNanos = nowNanos;
         out.send(new SnapshotRequest(source.config().self(), peer, source.term(), current, at, chunk));
     }
 
     private void fail(SnapshotSource source, long nowNanos) {
         state = State.FAILED;
+        window.clear();
         resumeAtNanos = nowNanos + source.retryNanos();
     }
 }
