@@ -42,7 +42,9 @@ enum Incident {
         try {
             clients.awaitSuccesses(this == FAR_READ ? 1 : warmUpRequests);
             if (members.leader() != leader) {
-                throw new IOException("the leader has changed without an event; measure on a quiet machine");
+                System.err.println("The leader has changed before the event, so this repetition starts again.");
+                clients.stop();
+                return measure(members, warmUpRequests, seconds);
             }
             startNanos = System.nanoTime();
             cause(members, leader, seconds);
