@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real servers with default timeouts hide a failover from their clients, and keep a leader that is only busy. */
-class FailoverTest {
+class ServerFailoverTest {
     private static final int MEMBERS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final ByteString KEY = ByteString.copyFromUtf8("counter");
@@ -111,7 +111,7 @@ class FailoverTest {
                 int from = resets % MEMBERS;
                 cluster.resetConnections(from, (from + 1 + resets / MEMBERS % 2) % MEMBERS);
                 Thread.sleep(500);
-                if (++resets % 20 == 0) {
+                if (++resets % 6 == 0) {
                     // Otherwise the history would fill the heap.
                     channels.kv(leader, LIMIT)
                             .compact(CompactionRequest.newBuilder()
