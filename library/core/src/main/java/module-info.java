@@ -11,6 +11,7 @@ module io.jangada.core {
     exports io.jangada.core.message;
     exports io.jangada.core.model;
     exports io.jangada.core.quorum to
-            io.jangada.node;
+            io.jangada.node,
+            io.jangada.server;
     exports io.jangada.core.step;
 }

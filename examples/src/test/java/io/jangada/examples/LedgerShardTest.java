@@ -1,5 +1,7 @@
 package io.jangada.examples;
 
+import java.util.List;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -40,4 +42,16 @@ final class LedgerShardTest {
             assertThat(send(middle, "add zoe 0")).isEqualTo("moved m");
         }
     }
+
+
+@Test
+void anUnknownCommandStopsTheReplica(@TempDir Path folder) throws IOException {
+ try (RocksStore store = RocksStore.open(folder)) {
+  RocksStateMachine<String> shard = store.open(GroupId.FIRST, new LedgerShard());
+  for (String command : List.of("close bob now", "audit", "split m undo")) {
+   assertThatThrownBy(() -> send(shard, command)).hasMessageContaining("Unknown command");
+  }
+  assertThat(send(shard, "add zoe 1")).isEqualTo("1");
+ }
+}
 }

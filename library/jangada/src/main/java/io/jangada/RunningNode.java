@@ -1,5 +1,7 @@
 package io.jangada;
 
+import io.jangada.api.NodeStatus;
+import io.jangada.api.error.SnapshotFailedException;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ForwardingNode;
@@ -82,7 +84,11 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
 
     @Override
     public InputStream exportSnapshot(SnapshotMeta snapshot) {
-        InputStream content = PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"));
+        NodeStatus status = status();
+if (status.isSuspect(status.raft().self())) {
+ throw new SnapshotFailedException("Cannot export the snapshot: " + status.divergence(), null);
+}
+InputStream content = PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"));
         return new InputStream() {
             @Override
             public int read() throws IOException {

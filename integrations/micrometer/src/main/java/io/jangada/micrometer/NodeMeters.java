@@ -22,6 +22,7 @@ final class NodeMeters implements MetricsListener {
     private final CommandMeters commands;
     private final StorageMeters storage;
     private final MemberGauges members;
+private final SuspectGauges suspects;
     private final NetworkMeters network;
     private final Timer loop;
     private final Timer leaderless;
@@ -84,6 +85,8 @@ final class NodeMeters implements MetricsListener {
                 "Part of the latest snapshot from a leader that has arrived",
                 () -> receivedPart);
         new StatusGauges(node).registerWith(registry);
+this.suspects = new SuspectGauges(node, registry);
+node.onStatusChange(suspects);
     }
 
     private void registerQueues() {
@@ -96,7 +99,8 @@ final class NodeMeters implements MetricsListener {
     }
 
     void remove() {
-        registry.removeAll();
+        suspects.close();
+registry.removeAll();
     }
 
     @Override

@@ -45,6 +45,7 @@ final class RocksGeneration implements AutoCloseable {
     private static final int POSITION_BYTES = 1 + 2 * Long.BYTES;
 
     final Path folder;
+final RocksViews views;
     private final RocksDB db;
     private final ReadOptions reads = new ReadOptions();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
@@ -53,6 +54,7 @@ final class RocksGeneration implements AutoCloseable {
     private RocksGeneration(Path folder, RocksDB db) {
         this.folder = folder;
         this.db = db;
+this.views = new RocksViews(db);
     }
 
     static RocksGeneration open(Path folder, Options options) throws IOException {
@@ -183,7 +185,8 @@ final class RocksGeneration implements AutoCloseable {
     @Override
     public void close() {
         changes.close();
-        db.close();
+        views.closeAll();
+db.close();
         unlogged.close();
         reads.close();
     }

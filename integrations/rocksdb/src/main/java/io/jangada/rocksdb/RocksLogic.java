@@ -22,4 +22,7 @@ public interface RocksLogic<R> {
     default boolean freesSpace(byte[] command) {
         return false;
     }
+
+/** See {@link StateMachine#stateMachineVersion}. The default is 0. */
+default int stateMachineVersion() { return 0; }
 }

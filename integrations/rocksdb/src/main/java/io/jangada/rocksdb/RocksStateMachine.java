@@ -109,7 +109,17 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
     }
 
     @Override
-    public boolean freesSpace(byte[] command) {
+    public synchronized Optional<StateSnapshot> stateForDigest() { return Optional.of(data().views.open()); }
+
+/** Returns a constant, so that members with different logic are compared. */
+@Override
+public int digestFormat() { return RocksViews.FORMAT; }
+
+@Override
+public int stateMachineVersion() { return logic.stateMachineVersion(); }
+
+@Override
+public boolean freesSpace(byte[] command) {
         return logic.freesSpace(command);
     }
 

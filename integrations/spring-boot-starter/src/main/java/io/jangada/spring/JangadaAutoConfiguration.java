@@ -89,7 +89,7 @@ public final class JangadaAutoConfiguration {
     @ConditionalOnSingleCandidate(RaftHost.class)
     @ConditionalOnMissingBean(RaftNode.class)
     NodeHealth.Source jangadaHostHealth(RaftHost host) {
-        return () -> NodeHealth.of(host.status().groups(), host.groups().size());
+        return () -> NodeHealth.of(host.status(), host.groups().size());
     }
 
     @Bean

@@ -122,7 +122,13 @@ public abstract class ForwardingNode<R> implements RaftNode<R> {
     }
 
     @Override
-    public List<PeerProgress> progress() {
+    public CompletableFuture<StateComparison> compareStates(Duration timeout) { return node.compareStates(timeout); }
+
+@Override
+public CompletableFuture<Integer> lowestStateMachineVersion() { return node.lowestStateMachineVersion(); }
+
+@Override
+public List<PeerProgress> progress() {
         return node.progress();
     }
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejectedBy a peer whose existing group does not know this node with its empty data folder, or
  *     {@link NodeId#NONE}. The node then rejects all requests, and does not found a second group
  * @param waitingFor the reason why a node with a list of members does not vote yet, and what to do; otherwise null
+ * @param divergence the suspects of earlier comparisons, until they are equal again, rebuilt or removed; otherwise null
  */
 public record NodeStatus(
         Health health,
@@ -25,7 +26,12 @@ public record NodeStatus(
         DiskStatus disk,
         boolean removed,
         NodeId rejectedBy,
-        @Nullable String waitingFor) {
+        @Nullable String waitingFor, @Nullable StateComparison divergence) {
+/** Creates the status of a node that knows of no divergence. */
+public NodeStatus(Health health, RaftStatus raft, long appliedIndex, @Nullable Throwable failure, DiskStatus disk, boolean removed, NodeId rejectedBy, @Nullable String waitingFor) {
+ this(health, raft, appliedIndex, failure, disk, removed, rejectedBy, waitingFor, null);
+}
+
     /** Creates the status of a node that waits for nothing. */
     public NodeStatus(
             Health health,
@@ -60,23 +66,26 @@ public record NodeStatus(
     }
 
     /**
-     * Returns whether this node votes, and has a leader and an intact log. Only then may a deployment stop the next
+     * Returns whether this node votes, is no suspect, and has a leader and an intact log. Only then may a deployment stop the next
      * member.
      */
     public boolean ready() {
         return health == Health.RUNNING
-                && waitingFor == null
+                && waitingFor == null && !isSuspect(raft.self())
                 && raft.damage().isNone()
                 && !raft.leader().isNone()
                 && raft.currentMembership().isVoter(raft.self());
     }
 
-    /** The states of a node's life. */
+    /** Returns whether the {@link #divergence} names this member. */
+public boolean isSuspect(NodeId member) { return divergence != null && divergence.suspects().contains(member); }
+
+/** The states of a node's life. */
     public enum Health {
         /** The node takes part in its group. */
         RUNNING,
         /**
-         * The node has stopped because a write to its disk failed, its state machine threw an exception, or an
+         * The node has stopped because a write to its disk failed, its state machine threw an exception or differs from the majority, or an
          * invariant was violated. It rejects all requests. Remove the cause and start it again.
          */
         FAILED,

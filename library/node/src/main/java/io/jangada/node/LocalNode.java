@@ -1,5 +1,9 @@
 package io.jangada.node;
 
+import io.jangada.node.compare.ComparisonBudget;
+import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.compare.ReplicaChecks;
+import io.jangada.api.StateComparison;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
@@ -103,6 +107,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private final NodeLifecycle<R> lifecycle;
     private final InboxWriter<R> writer;
     private final LeaderExit exit;
+private final ReplicaChecks checks;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
@@ -128,7 +133,10 @@ public final class LocalNode<R> implements CommandIntake<R> {
         MembershipAt membership = start.membershipAtStart(initial.raft())
                 .orElseGet(() -> raft.membershipAt(raft.status().commitIndex()));
 
-        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters);
+        LocalDigests digests = new LocalDigests(stateMachine, inbox::wake, clock);
+var shared = new ReplicaChecks.Parts(inbox, ports.snapshots(), observers, callbacks, host == null ? new ComparisonBudget() : host.budget(), clock);
+this.checks = new ReplicaChecks(raft, config::current, digests, shared, seed);
+SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
         SnapshotTrigger trigger =
                 new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
         Journal journal = new Journal(ports.storage(), inbox, meters, clock);
@@ -147,7 +155,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
                 background,
                 requests,
                 meters,
-                initial.raft().limits());
+                initial.raft().limits(), checks);
         LoopReports reports = new LoopReports(initial, observers, meters);
         LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, transport, meters);
         LoopTimers timers =
@@ -172,7 +180,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
      */
     public static <R> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
-        ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop.survey));
+        ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop.survey, node.checks));
         return node;
     }
 
@@ -375,7 +383,13 @@ public final class LocalNode<R> implements CommandIntake<R> {
     }
 
     @Override
-    public List<PeerProgress> progress() {
+    public CompletableFuture<StateComparison> compareStates(Duration timeout) { return checks.compare(deadlineNanos(requirePositive(timeout)), writer::read); }
+
+@Override
+public CompletableFuture<Integer> lowestStateMachineVersion() { return checks.lowestVersion(writer::read); }
+
+@Override
+public List<PeerProgress> progress() {
         return loop.progress();
     }
 

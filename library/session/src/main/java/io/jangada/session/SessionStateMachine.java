@@ -282,7 +282,17 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
         return inner.snapshot().map(state -> new SessionSnapshot(initialLimits, table, state, durable != null));
     }
 
-    @Override
+    /** Returns that of the wrapped state machine. The stored results are not compared, because their texts may differ. */
+@Override
+public Optional<StateSnapshot> stateForDigest() { return inner.stateForDigest(); }
+
+@Override
+public int digestFormat() { return inner.digestFormat(); }
+
+@Override
+public int stateMachineVersion() { return inner.stateMachineVersion(); }
+
+@Override
     public void restore(long index, long term, InputStream state) throws IOException {
         BufferedInputStream buffered = new BufferedInputStream(state);
         SessionTable restored = new SessionSnapshotReader(initialLimits, buffered).read();

@@ -286,7 +286,13 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         });
     }
 
-    private void writeAllButMaps(DataOutputStream out) throws IOException {
+    @Override
+public Optional<StateSnapshot> stateForDigest() { return snapshot(); }
+
+@Override
+public int digestFormat() { return SNAPSHOT_FORMAT; }
+
+private void writeAllButMaps(DataOutputStream out) throws IOException {
         out.writeInt(SNAPSHOT_FORMAT);
         for (long number : new long[] {index, lastToken, clockMillis, clockTerm, nextStepMillis}) {
             out.writeLong(number);

@@ -15,7 +15,7 @@ public sealed interface ExtensionMessage extends Message
                 HostHeartbeat,
                 TransferNotice,
                 MovedNotice,
-                HistoryNotice,
+                HistoryNotice, StateNotice,
                 ReplicaNotice,
                 ReplicaMessage {
 

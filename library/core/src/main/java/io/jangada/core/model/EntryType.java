@@ -4,7 +4,7 @@ package io.jangada.core.model;
 public enum EntryType {
     /**
      * The first entry of a leader, which lets it commit the entries of earlier terms (§5.4.2, §8), or an
-     * {@link Entry#time}.
+     * {@link Entry#time} or {@link Entry#mark}.
      */
     NO_OP(0),
     /** A command for the state machine. */

@@ -21,5 +21,7 @@ public enum PeerFeature {
     /** Responses to heartbeats with the applied index of their sender. */
     APPLIED_INDEX,
     /** Notices that show to which group a log belongs. */
-    HISTORIES
+    HISTORIES,
+ /** Notices with the digest or the version of a state machine. */
+ DIGESTS
 }

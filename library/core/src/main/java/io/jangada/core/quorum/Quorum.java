@@ -1,5 +1,7 @@
 package io.jangada.core.quorum;
 
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import java.util.Arrays;
@@ -43,7 +45,16 @@ public final class Quorum {
         return count >= majority(voters.size());
     }
 
-    private static int majority(int voters) {
+    /** Returns the value that a majority has reported, or null. */
+public static <T> @Nullable T agreed(Membership membership, Function<NodeId, @Nullable T> reported) {
+ for (NodeId voter : membership.voters()) {
+  T value = reported.apply(voter);
+  if (value != null && isMajority(membership, other -> value.equals(reported.apply(other)))) { return value; }
+ }
+ return null;
+}
+
+private static int majority(int voters) {
         return voters / 2 + 1;
     }
 }

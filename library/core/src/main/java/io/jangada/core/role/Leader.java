@@ -286,7 +286,12 @@ final class Leader extends ActiveRole {
     }
 
     @Override
-    public void onAppendTime(Event.AppendTime event) {
+    public void onAppendMark(Event.AppendMark event) {
+ if (acceptsWork()) { proposals.appendMark(event.id()); }
+}
+
+@Override
+public void onAppendTime(Event.AppendTime event) {
         if (acceptsWork()) {
             proposals.appendTime(event.epochMillis());
         }

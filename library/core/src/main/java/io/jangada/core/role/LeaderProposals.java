@@ -120,7 +120,14 @@ final class LeaderProposals {
         }
     }
 
-    /** Appends an entry that is not a command. */
+    void appendMark(long id) {
+ if (!reserved && context.disk.space().isAmple()) {
+  append(Entry.mark(context.log.lastIndex() + 1, context.term(), id));
+  replicator.sendToAll(context.now(), context.out());
+ }
+}
+
+/** Appends an entry that is not a command. */
     void append(Entry entry) {
         context.append(entry);
         rounds.entryCreated(entry.index(), context.now());

@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeResponse;
@@ -48,7 +49,7 @@ final class SenderFilter {
 
     /** @param raisesTerm whether the message has a higher term than this node */
     boolean accepts(Message message, boolean raisesTerm) {
-        if (!isForThisNode(context, message) || message instanceof HostHeartbeat || message instanceof TransferNotice) {
+        if (!isForThisNode(context, message) || message instanceof HostHeartbeat || message instanceof TransferNotice || message instanceof StateNotice) {
             return false;
         }
         Membership membership = context.membership();

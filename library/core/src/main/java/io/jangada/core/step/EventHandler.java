@@ -37,7 +37,9 @@ public interface EventHandler {
 
     default void onAppendTime(Event.AppendTime event) {}
 
-    default void onReserve(Event.Reserve event) {}
+    default void onAppendMark(Event.AppendMark event) {}
+
+default void onReserve(Event.Reserve event) {}
 
     default void onAppendRestore(Event.AppendRestore event) {}
 

@@ -1,5 +1,6 @@
 package io.jangada.node.apply;
 
+import io.jangada.node.compare.LocalDigests;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
 import io.jangada.api.error.RaftException;
@@ -48,7 +49,8 @@ public final class Applier<R> extends SignalledWorker {
     private final Stores ports;
     private final Inbox<R> inbox;
     private final SnapshotTrigger trigger;
-    private final StateRestorer restorer;
+    private final LocalDigests digests;
+private final StateRestorer restorer;
     private final UserCalls calls = new UserCalls();
     private final ApplyQueue<R> queue = new ApplyQueue<>();
     private final WaitingRequests<R> requests;
@@ -77,6 +79,8 @@ public final class Applier<R> extends SignalledWorker {
         this.ports = ports;
         this.inbox = inbox;
         this.trigger = trigger;
+this.digests = trigger.digests();
+digests.loaded(start.recovered().applied());
         this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, meters);
         this.restorer = new StateRestorer(stateMachine, ports, calls, trigger);
         this.machine = new MachineCalls<>(stateMachine, calls, requests, restorer);
@@ -333,7 +337,10 @@ public final class Applier<R> extends SignalledWorker {
         lastTerm = entry.term();
         trigger.applied(entry);
         failReplaced();
-        if (lastIndex - appliedIndex >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES || requests.isDeliveryDue()) {
+        if (digests.applied(entry)) {
+ endBatch();
+ digests.take(entry, calls);
+} else if (lastIndex - appliedIndex >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES || requests.isDeliveryDue()) {
             endBatch();
         }
     }
@@ -364,7 +371,8 @@ public final class Applier<R> extends SignalledWorker {
             trigger.failAll(() -> new SnapshotFailedException("the group restores a backup; retry after it", null));
             return;
         }
-        calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
+        digests.probe(calls);
+calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
         try {
             trigger.batchEnded(appliedIndex, ports.clock());
         } finally {
@@ -396,6 +404,7 @@ public final class Applier<R> extends SignalledWorker {
             return;
         }
         timer.restored(snapshot.sizeBytes(), startNanos);
+digests.loaded(snapshot.index());
         lastIndex = snapshot.index();
         appliedIndex = lastIndex;
         trigger.restored(snapshot);

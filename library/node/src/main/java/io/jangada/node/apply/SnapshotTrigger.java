@@ -1,5 +1,6 @@
 package io.jangada.node.apply;
 
+import io.jangada.node.compare.LocalDigests;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.Witness;
@@ -74,7 +75,9 @@ public final class SnapshotTrigger {
         setPolicy(policy);
     }
 
-    /** Sets the callback that runs when a snapshot has been written, so that the next one can begin. */
+    LocalDigests digests() { return writer.digests; }
+
+/** Sets the callback that runs when a snapshot has been written, so that the next one can begin. */
     void onWritten(Runnable callback) {
         writer.onFinished(callback);
     }

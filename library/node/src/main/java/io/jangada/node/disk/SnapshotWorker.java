@@ -1,5 +1,6 @@
 package io.jangada.node.disk;
 
+import io.jangada.node.compare.LocalDigests;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.NodeEvent;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes snapshots to the store, one at a time, while the node keeps working. If a snapshot fails, the node continues:
- * the log still has all entries.
+ * the log still has all entries. Between snapshots, it computes the digests of the state.
  */
 public final class SnapshotWorker extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
@@ -47,7 +48,8 @@ public final class SnapshotWorker extends SignalledWorker {
             long largeBefore,
             List<RequestFuture<SnapshotMeta>> requests) {}
 
-    private final SnapshotStore store;
+    public final LocalDigests digests;
+private final SnapshotStore store;
     private final Inbox<?> inbox;
     private final Observers observers;
     private final Meters meters;
@@ -58,8 +60,9 @@ public final class SnapshotWorker extends SignalledWorker {
     private volatile boolean abandoned;
     private volatile Runnable finished = () -> {};
 
-    public SnapshotWorker(SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters) {
-        super("snapshot");
+    public SnapshotWorker(SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters, LocalDigests digests) { super("snapshot");
+this.digests = digests;
+digests.onWork(this::wake);
         this.store = store;
         this.inbox = inbox;
         this.observers = observers;
@@ -131,7 +134,8 @@ public final class SnapshotWorker extends SignalledWorker {
             job.set(null);
             finished.run();
         }
-        return Long.MAX_VALUE;
+        digests.compute(() -> abandoned);
+return Long.MAX_VALUE;
     }
 
     private static void fail(Job job, RaftException why) {
@@ -148,7 +152,8 @@ public final class SnapshotWorker extends SignalledWorker {
 
     /** Fails a job that was not begun and closes its state. Called after the worker's thread has ended. */
     public void failAll(Supplier<RaftException> why) {
-        Job left = job.getAndSet(null);
+        digests.compute(() -> true);
+Job left = job.getAndSet(null);
         if (left != null) {
             fail(left, why.get());
             try {

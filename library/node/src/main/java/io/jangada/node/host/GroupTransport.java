@@ -1,5 +1,6 @@
 package io.jangada.node.host;
 
+import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.ForwardingReceiver;
@@ -47,7 +48,9 @@ public final class GroupTransport implements Transport {
         this.leadership = new GroupLeadership(id, this, heartbeats, contacts);
     }
 
-    public HostMemory memory() {
+    public ComparisonBudget budget() { return groups.budget; }
+
+public HostMemory memory() {
         return groups.memory();
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.node.host;
 
+import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.message.GroupRow;
@@ -25,7 +26,8 @@ public final class HostedGroups extends SignalledWorker {
     private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
-    private final HostMemory memory = new HostMemory();
+    final ComparisonBudget budget = new ComparisonBudget();
+private final HostMemory memory = new HostMemory();
     private final SharedJournal journal;
     private final LoopLag loopLag;
     private long nextNanos;

@@ -32,7 +32,9 @@ public final class CurrentConfig {
         this.listener = listener;
     }
 
-    public RaftConfig raft() {
+    public NodeConfig current() { return config; }
+
+public RaftConfig raft() {
         return config.raft();
     }
 

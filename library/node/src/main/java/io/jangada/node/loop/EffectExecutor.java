@@ -1,5 +1,6 @@
 package io.jangada.node.loop;
 
+import io.jangada.node.compare.ReplicaChecks;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.GroupId;
@@ -38,7 +39,8 @@ public final class EffectExecutor<R> {
     private static final long APPLY_BYTES = 4 << 20;
     private static final long MAX_QUEUED_ENTRIES = 10_000;
 
-    private final GroupId group;
+    final ReplicaChecks checks;
+private final GroupId group;
     private final Raft raft;
     private final Transport transport;
     private final Journal journal;
@@ -68,7 +70,8 @@ public final class EffectExecutor<R> {
             BackgroundWorker background,
             OpenRequests<R> requests,
             Meters meters,
-            Limits limits) {
+            Limits limits, ReplicaChecks checks) {
+this.checks = checks;
         this.group = group;
         this.raft = raft;
         this.transport = transport;
@@ -167,7 +170,7 @@ public final class EffectExecutor<R> {
             background.readForRepair(read);
         }
         for (var chunk : effects.readChunks()) {
-            background.readChunk(chunk);
+            if (!checks.holds(chunk)) { background.readChunk(chunk); }
         }
         for (var chunk : effects.stageChunks()) {
             background.stageChunk(chunk, applier.isWitness());
@@ -190,7 +193,12 @@ public final class EffectExecutor<R> {
         }
     }
 
-    /** Passes the members to the transport. */
+    /** Runs the comparisons. Returns the time of the next call. */
+long runChecks(NodeLoop<R> loop, long nowNanos) {
+ return loop.failure() == null ? checks.run(new CheckActions(loop, this, background), nowNanos) : Long.MAX_VALUE;
+}
+
+/** Passes the members to the transport. */
     public void connectToMembers() {
         Membership members = raft.knownMembership();
         identityIsUncommitted =

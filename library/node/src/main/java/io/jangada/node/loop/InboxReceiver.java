@@ -1,5 +1,7 @@
 package io.jangada.node.loop;
 
+import io.jangada.node.compare.ReplicaChecks;
+import io.jangada.core.message.StateNotice;
 import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.ExtensionCodec;
@@ -14,11 +16,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** Passes the calls of the transport to the inbox of a node, and decodes the base forms of extension messages. */
 @ReadsExtensions
-public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey) implements MessageReceiver {
+public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey, ReplicaChecks checks) implements MessageReceiver {
     @Override
     public void receive(Message message) {
         exit.heard(message.from());
-        inbox.receive(ExtensionCodec.decode(message));
+        Message decoded = ExtensionCodec.decode(message);
+if (ReplicaMessage.unwrap(decoded) instanceof StateNotice notice) { checks.receive(notice); } else { inbox.receive(decoded); }
     }
 
     @Override

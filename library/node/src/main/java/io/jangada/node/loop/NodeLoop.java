@@ -254,7 +254,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     }
 
     private void runChecks(long startNanos) {
-        long surveyNanos = survey.check(startNanos);
+        long surveyNanos = Math.min(survey.check(startNanos), executor.runChecks(this, startNanos));
         if (!survey.delaysElection() && timers.isTickDue(raftStatus, startNanos)) {
             step(TICK);
         }
@@ -479,6 +479,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             request.future.fail(mayTakeEffect ? RestoreSteps.unknown("this node has stopped") : notSubmitted.get());
         }
         submitter.failAll(notSubmitted);
+executor.checks.failAll(notSubmitted);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.jangada.node.observe;
 
+import org.jspecify.annotations.Nullable;
+import io.jangada.api.StateComparison;
 import io.jangada.api.DiskStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
@@ -23,6 +25,7 @@ public final class PublishedStatus {
     private final Supplier<DiskStatus> disk;
     private final Executor callbacks;
     private volatile NodeStatus latest;
+private volatile @Nullable StateComparison divergence;
 
     /** The part of the status that each step changes. */
     private volatile RaftStatus raft;
@@ -50,10 +53,13 @@ public final class PublishedStatus {
                 measured,
                 status.removed(),
                 status.rejectedBy(),
-                status.waitingFor());
+                status.waitingFor(), divergence);
     }
 
-    /** Records a step that concerns no listener. Only for the thread of the loop. */
+    /** Sets the divergence, which the next {@link #update} reports. */
+public void setDivergence(@Nullable StateComparison value) { divergence = value; }
+
+/** Records a step that concerns no listener. Only for the thread of the loop. */
     public void advance(RaftStatus next) {
         raft = next;
     }

@@ -1,5 +1,9 @@
 package io.jangada.node.loop;
 
+import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.compare.ComparisonBudget;
+import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.spi.MessageReceiver;
@@ -70,7 +74,9 @@ public final class EffectHarness {
         status = raft.status();
         Observers observers = new Observers(Runnable::run);
         Meters meters = new Meters(ports.clock(), null);
-        SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters);
+        LocalDigests digests = new LocalDigests(machine, inbox::wake, ports.clock());
+var parts = new ReplicaChecks.Parts(inbox, snapshots, observers, new CallbackExecutor(null), new ComparisonBudget(), ports.clock());
+SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests);
         SnapshotTrigger trigger = new SnapshotTrigger(
                 machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
         journal = new Journal(storage, inbox, meters, () -> 0);
@@ -88,7 +94,7 @@ public final class EffectHarness {
                 background,
                 requests,
                 meters,
-                config.raft().limits());
+                config.raft().limits(), new ReplicaChecks(raft, () -> config, digests, parts, 1));
     }
 
     private Transport transport() {

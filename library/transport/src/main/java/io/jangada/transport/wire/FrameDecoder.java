@@ -1,5 +1,6 @@
 package io.jangada.transport.wire;
 
+import io.jangada.core.message.StateNotice;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.api.spi.EntryFormatException;
 import io.jangada.core.message.AppendRequest;
@@ -199,6 +200,7 @@ public final class FrameDecoder {
             case HOST_HEARTBEAT -> hostHeartbeat(body);
             case MOVED_NOTICE -> movedNotice(body);
             case HISTORY_NOTICE -> historyNotice(body);
+case STATE_NOTICE -> new StateNotice(from, to, StateNotice.Kind.ofCode(body.get()), body.getLong(), body.getInt(), body.getLong());
         };
     }
 

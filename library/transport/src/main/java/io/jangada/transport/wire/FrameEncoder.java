@@ -1,5 +1,6 @@
 package io.jangada.transport.wire;
 
+import io.jangada.core.message.StateNotice;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
@@ -140,7 +141,12 @@ public final class FrameEncoder implements MessageHandler {
             target.putLong(heartbeat.acknowledged());
             putBoolean(table != null);
             putRows(table == null ? Map.of() : table);
-        } else if (message instanceof HistoryNotice notice) {
+        } else if (message instanceof StateNotice notice) {
+target.put((byte) notice.kind().code());
+target.putLong(notice.id());
+target.putInt(notice.format());
+target.putLong(notice.value());
+} else if (message instanceof HistoryNotice notice) {
             putBoolean(notice.asks());
             target.put((byte) notice.stage().code());
             target.putLong(notice.latest().index());

@@ -1,5 +1,6 @@
 package io.jangada.transport.wire;
 
+import io.jangada.core.message.StateNotice;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.core.message.AppendRequest;
@@ -157,7 +158,9 @@ public final class OutgoingFrame implements MessageHandler {
             is(MessageType.FOUNDING_REPORT, 0);
         } else if (extension instanceof ReplicaNotice) {
             is(MessageType.REPLICA_NOTICE, 0);
-        } else if (extension instanceof TransferNotice) {
+        } else if (extension instanceof StateNotice) {
+ is(MessageType.STATE_NOTICE, 0);
+} else if (extension instanceof TransferNotice) {
             is(MessageType.TRANSFER_NOTICE, 0);
         } else if (extension instanceof HistoryNotice notice) {
             membership = MembershipCodec.encode(notice.latest().membership());

@@ -1,5 +1,6 @@
 package io.jangada.server.cluster;
 
+import io.jangada.core.quorum.Quorum;
 import io.jangada.api.RaftNode;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.Membership;
@@ -139,7 +140,7 @@ public final class DivergenceCheck {
             return;
         }
         Membership members = clusterView.currentMembership();
-        Long agreed = agreed(members, mark.hashes());
+        Long agreed = Quorum.agreed(members, voter -> mark.hashes().get(voter.value()));
         if (agreed == null) {
             if (mark.hashes().keySet().containsAll(values(members.voters()))) {
                 reportedMark = mark.index();
@@ -157,22 +158,6 @@ public final class DivergenceCheck {
 
     private static List<Long> values(Collection<NodeId> members) {
         return members.stream().map(NodeId::value).toList();
-    }
-
-    /** Returns the hash that a majority has reported, or null. During a change of voters, both majorities count. */
-    private static @Nullable Long agreed(Membership members, Map<Long, Long> hashes) {
-        return hashes.values().stream()
-                .filter(hash -> isMajority(members.voters(), hashes, hash))
-                .filter(hash -> !members.isJoint() || isMajority(members.outgoing(), hashes, hash))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static boolean isMajority(List<NodeId> voters, Map<Long, Long> hashes, Long hash) {
-        long equal = voters.stream()
-                .filter(voter -> Objects.equals(hashes.get(voter.value()), hash))
-                .count();
-        return equal > voters.size() / 2;
     }
 
     private String describe(StateMark mark, Bytes next) {

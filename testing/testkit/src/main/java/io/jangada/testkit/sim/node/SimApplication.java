@@ -1,5 +1,6 @@
 package io.jangada.testkit.sim.node;
 
+import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.model.NodeId;
@@ -96,7 +97,8 @@ public final class SimApplication {
         host.stateMachine().timers().expectTimes(leaderTimes);
         SimProcess real = factory.start(machine.withClock(new ObservedClock(machine.clock())));
         ObservedProcess process = new ObservedProcess(world, host, machine, real);
-        ObservedProcess previous = processes.put(id, process);
+        SimComparisons.watch(process);
+ObservedProcess previous = processes.put(id, process);
         if (previous != null) {
             previous.restartReads().check(process);
         }
@@ -127,6 +129,9 @@ public final class SimApplication {
     void start() {
         repeat(Activity.RECONFIGURATION, 2, maintenance::reconfigure);
         repeat(Activity.EXPORTS, 8, maintenance::export);
+SimComparisons comparisons = new SimComparisons(world, processes);
+repeat(SimStateMachine.isCompared(world), 2, comparisons::compare);
+repeat(SimStateMachine.isCompared(world), 3, comparisons::askVersion);
         repeat(Activity.RESTORES, 8, restores::save);
         repeat(
                 Activity.RESTORES,
@@ -138,12 +143,16 @@ public final class SimApplication {
 
     /** Runs an action at a random node, on average once in this number of election timeouts. */
     private void repeat(Activity activity, long timeouts, Consumer<ObservedProcess> action) {
-        if (world.plan().has(activity)) {
+        repeat(world.plan().has(activity), timeouts, action);
+}
+
+private void repeat(boolean planned, long timeouts, Consumer<ObservedProcess> action) {
+if (planned) {
             long meanNanos = timeouts * world.plan().timing().electionTimeoutMaxNanos();
             world.scheduler().after(1 + chance.exponential(meanNanos), () -> {
                 if (!stopped) {
                     ifSupported(anyProcess(), action);
-                    repeat(activity, timeouts, action);
+                    repeat(true, timeouts, action);
                 }
             });
         }

@@ -1,5 +1,6 @@
 package io.jangada.testkit.sim.state;
 
+import java.nio.charset.StandardCharsets;
 import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
@@ -60,6 +61,7 @@ public sealed class SimStateMachine implements StateMachine<Long> {
     private long digest;
     private long lastIndex;
     private boolean failsRestores;
+private int version = 1;
 
     /** Creates a state machine with empty storage. */
     public SimStateMachine(NodeId node, SimWorld world) {
@@ -79,9 +81,9 @@ public sealed class SimStateMachine implements StateMachine<Long> {
 
     /** Returns the state machine for the next process of this node. It shares only the storage with this one. */
     public SimStateMachine restarted() {
-        return world.plan().has(Activity.BATCHING_STATE)
-                ? new Batching(node, world, store)
-                : new SimStateMachine(node, world, store);
+        SimStateMachine next = world.plan().has(Activity.BATCHING_STATE) ? new Batching(node, world, store) : new SimStateMachine(node, world, store);
+next.version = version % 5 + 1;
+return next;
     }
 
     /** Makes each restore of this object fail. */
@@ -187,7 +189,23 @@ public sealed class SimStateMachine implements StateMachine<Long> {
                 new Held(encode(false), ballastBytes, !alwaysWhole && lastIndex % 2 == 0, lastIndex % 8 == 0));
     }
 
-    /** A snapshot that has one stream or two files. The second file never changes. */
+    /** Returns whether the state machines of this simulation supply digests. */
+public static boolean isCompared(SimWorld world) { return world.chance().fork("comparisons").chance(0.5); }
+
+@Override
+public Optional<StateSnapshot> stateForDigest() {
+ String state = digestFormat() + " " + digest + " " + registers;
+ return isCompared(world) ? Optional.of(StateSnapshot.of(state.getBytes(StandardCharsets.UTF_8))) : Optional.empty();
+}
+
+/** Each restart is an upgrade or a downgrade, and the highest version has another digest. */
+@Override
+public int stateMachineVersion() { return version; }
+
+@Override
+public int digestFormat() { return version / 5; }
+
+/** A snapshot that has one stream or two files. The second file never changes. */
     private static final class Held implements StateSnapshot {
         private final byte[] bytes;
         private final int ballastBytes;

@@ -1,0 +1,42 @@
+package io.jangada.node.compare;
+
+import java.util.function.LongSupplier;
+
+/** The time of one kind of automatic comparison: after a delay, and then within the budget. Not thread-safe. */
+final class ComparisonTimer {
+    private static final int ROUTINE_TIMEOUTS = 60;
+
+    private final boolean routine;
+    private final ComparisonBudget budget;
+    private final LongSupplier costNanos;
+    private long dueNanos = Long.MAX_VALUE;
+    private boolean reserved;
+
+    ComparisonTimer(boolean routine, ComparisonBudget budget, LongSupplier costNanos) {
+        this.routine = routine;
+        this.budget = budget;
+        this.costNanos = costNanos;
+    }
+
+    long dueNanos() { return dueNanos; }
+
+    /** Returns whether the comparison starts now. If it stays needed, the timer starts again with the longer delay. */
+    boolean fires(boolean needed, Turn turn) {
+        long nowNanos = turn.nowNanos();
+        if (!needed) {
+            // A reservation stays until its time, or changes of the leader would use up the budget.
+            reserved &= nowNanos < dueNanos;
+            dueNanos = reserved ? dueNanos : Long.MAX_VALUE;
+            return false;
+        } else if (!reserved && nowNanos >= dueNanos) {
+            reserved = true;
+            dueNanos = budget.reserve(routine, costNanos.getAsLong(), turn.peers().size() + 1, nowNanos);
+        }
+        boolean fires = nowNanos >= dueNanos;
+        if (fires || dueNanos == Long.MAX_VALUE) {
+            reserved = false;
+            dueNanos = nowNanos + turn.electionNanos() * (routine || fires ? ROUTINE_TIMEOUTS : 1);
+        }
+        return fires;
+    }
+}

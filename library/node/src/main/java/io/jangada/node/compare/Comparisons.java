@@ -1,0 +1,187 @@
+package io.jangada.node.compare;
+
+import java.util.ArrayList;
+import java.util.function.BiConsumer;
+import java.util.List;
+import io.jangada.core.model.LogPosition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.jangada.node.observe.Observers;
+import java.util.function.Predicate;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.ReplicaIncarnation;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.api.StateComparison;
+import io.jangada.core.message.StateNotice;
+import static io.jangada.api.internal.GroupScope.inGroup;
+import io.jangada.core.step.Event;
+import io.jangada.core.message.StateNotice.Kind;
+import io.jangada.api.spi.Clock;
+
+
+/**
+ * Starts comparisons, and acts on their results. Only for the thread of the loop.
+ *
+ * <p>The leader appends a mark. Each member computes its digest at that entry, sends it to all others, and judges the digests itself. So a wrong leader is found like any other member.
+ */
+final class Comparisons {
+    private static final Logger LOG = LoggerFactory.getLogger(Comparisons.class);
+
+    /** The estimated cost of a state that this node has not read yet. */
+    private static final long NANOS_PER_BYTE = 10;
+
+    /** The action gets null if the request fails. */
+    private record Waiting(long afterIndex, long sinceNanos, long deadlineNanos, BiConsumer<@Nullable StateComparison, Turn> action) {}
+
+    private final List<Waiting> waiting = new ArrayList<>();
+    private final LocalDigests local;
+    private final DigestExchange exchange;
+    private final Divergence divergence;
+    private final ComparisonTimer afterLoad;
+    private final ComparisonTimer routine;
+    private final Observers observers;
+    private Membership members = Membership.NONE;
+    private LogPosition appended = new LogPosition(0, 0);
+    private long nextId;
+    private long comparedIndex;
+    private long busyAtNanos = Long.MIN_VALUE;
+    private long askAtNanos = Long.MIN_VALUE;
+    private boolean hasNews;
+
+    Comparisons(NodeId self, LocalDigests local, ReplicaChecks.Parts parts, long firstId) {
+        this.local = local;
+        this.exchange = new DigestExchange(local);
+        this.divergence = new Divergence(self);
+        this.afterLoad = new ComparisonTimer(false, parts.budget(), () -> costNanos(parts.snapshots()));
+        this.routine = new ComparisonTimer(true, parts.budget(), () -> costNanos(parts.snapshots()));
+        this.observers = parts.observers();
+        this.nextId = firstId;
+    }
+
+    private long costNanos(SnapshotStore snapshots) {
+        Mark latest = local.latest;
+        return latest != null && latest.progress == Kind.DIGEST ? latest.costNanos : NANOS_PER_BYTE * snapshots.newest().map(SnapshotMeta::sizeBytes).orElse(0L);
+    }
+
+    boolean suspectsSelf() { return divergence.suspectsSelf(); }
+
+    /** Requests a comparison after an index. It also fails if no mark arrives within the request timeout. */
+    void request(long afterIndex, long deadlineNanos, Turn turn, BiConsumer<@Nullable StateComparison, Turn> action) {
+        waiting.add(new Waiting(afterIndex, turn.nowNanos(), deadlineNanos, action));
+    }
+
+    void receive(StateNotice notice, Turn turn) {
+        if (notice.kind() == Kind.MARK_REQUEST) {
+            appendMark(notice.value(), turn);
+        } else if (turn.members().isMember(notice.from())) {
+            hasNews = true;
+            exchange.receive(notice, turn);
+        }
+    }
+
+    /** A new mark cancels the digests of the previous one, so it waits for them. */
+    private void appendMark(long afterIndex, Turn turn) {
+        RaftStatus before = turn.raft().status();
+        boolean hasMark = appended.term() == before.term() && appended.index() > Math.min(afterIndex, comparedIndex);
+        if (before.leads() && !hasMark && !exchange.isOpen()) {
+            turn.loop().step(new Event.AppendMark(nextId++));
+            if (turn.raft().status().lastIndex() > before.lastIndex()) {
+                appended = new LogPosition(before.lastIndex() + 1, before.term());
+            }
+        }
+    }
+
+    /** Evaluates the digests, and ends the requests that have their result or are overdue. */
+    void judge(Turn turn) {
+        StateComparison known = divergence.current();
+        forgetFormer(turn.members());
+        if (exchange.isOpen()) { busyAtNanos = turn.nowNanos(); }
+        StateComparison result = hasNews || exchange.isOpen() || exchange.hasNewMark() ? exchange.advance(turn) : null;
+        hasNews = false;
+        boolean wrong = result != null && result.decided() && result.suspects().contains(turn.self());
+        if (result != null && (result.decided() || !exchange.isOpen())) {
+            divergence.add(result);
+        }
+        report(known, turn);
+        if (result != null && (wrong || !exchange.isOpen())) {
+            comparedIndex = result.index();
+            askAtNanos = turn.nowNanos();
+            end(each -> each.afterIndex < result.index(), result, turn);
+        }
+        if (wrong) { turn.loop().fail(String.valueOf(result)); }
+        if (!waiting.isEmpty()) { end(each -> isOverdue(each, turn), null, turn); }
+    }
+
+    private boolean isOverdue(Waiting request, Turn turn) {
+        return turn.nowNanos() >= request.deadlineNanos || (!exchange.isOpen() && turn.nowNanos() - Math.max(request.sinceNanos, busyAtNanos) > turn.patienceNanos());
+    }
+
+    private void end(Predicate<Waiting> test, @Nullable StateComparison result, Turn turn) {
+        List<Waiting> ended = waiting.stream().filter(test).toList();
+        waiting.removeIf(test);
+        ended.forEach(each -> each.action.accept(result, turn));
+    }
+
+    private void forgetFormer(Membership next) {
+        if (!Objects.equals(members, next)) {
+            for (NodeId member : members.members()) {
+                long before = members.infoOf(member).incarnation();
+                long after = next.infoOf(member).incarnation();
+                if (!next.isMember(member) || (before != after && ReplicaIncarnation.hasReturned(after))) {
+                    exchange.forget(member);
+                    divergence.forget(member);
+                }
+            }
+            members = next;
+        }
+    }
+
+    private void report(@Nullable StateComparison known, Turn turn) {
+        StateComparison found = divergence.current();
+        if (!Objects.equals(known, found)) {
+            turn.loop().publish(found);
+            if (found != null && (known == null || !known.suspects().equals(found.suspects()))) {
+                LOG.error(inGroup("node {}: {}"), turn.self(), found);
+                observers.publish(found);
+            }
+        }
+    }
+
+    /** Asks for a mark if one is needed. Returns the time of the next turn. */
+    long start(Turn turn) {
+        RaftStatus status = turn.raft().status();
+        runTimers(status, turn);
+        long dueNanos = Math.min(afterLoad.dueNanos(), routine.dueNanos());
+        long afterIndex = local.loadedIndex;
+        for (Waiting each : waiting) {
+            dueNanos = Math.min(dueNanos, each.deadlineNanos);
+            afterIndex = Math.max(afterIndex, each.afterIndex);
+        }
+        if (!waiting.isEmpty() && !exchange.isOpen() && turn.nowNanos() >= askAtNanos) {
+            askAtNanos = turn.retryAtNanos();
+            if (status.leads()) {
+                appendMark(afterIndex, turn);
+            } else if (!status.leader().isNone()) {
+                turn.send(status.leader(), Kind.MARK_REQUEST, 0, 0, afterIndex);
+            }
+        }
+        return waiting.isEmpty() && !exchange.isOpen() ? dueNanos : Math.min(dueNanos, turn.retryAtNanos());
+    }
+
+    /** A group whose state is compared and does not change has no timer, so it stays idle. */
+    private void runTimers(RaftStatus status, Turn turn) {
+        boolean possible = local.supported && !status.leader().isNone() && members.voters().size() + members.learners().size() > 1;
+        boolean loaded = possible && comparedIndex < local.loadedIndex && !turn.isTooOld(status.leader());
+        if (afterLoad.fires(loaded, turn)) {
+            request(local.loadedIndex, Long.MAX_VALUE, turn, (result, ended) -> {});
+        }
+        if (routine.fires(possible && status.leads() && local.changed, turn)) {
+            appendMark(Long.MAX_VALUE, turn);
+        }
+    }
+}

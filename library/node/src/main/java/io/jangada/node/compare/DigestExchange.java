@@ -1,0 +1,102 @@
+package io.jangada.node.compare;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import io.jangada.core.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import io.jangada.api.StateComparison;
+import io.jangada.core.message.StateNotice;
+import io.jangada.core.message.StateNotice.Kind;
+import io.jangada.api.spi.Clock;
+
+
+/** Exchanges the digests of the latest mark with all members. Only for the thread of the loop. */
+final class DigestExchange {
+    private record Answer(StateNotice notice, long atNanos) {}
+
+    /** The latest answer of each member. It can arrive before this node has applied its mark. */
+    private final Map<NodeId, Answer> answers = new HashMap<>();
+
+    private final LocalDigests local;
+    private @Nullable Mark mark;
+    private Kind announced = Kind.COMPUTING;
+    private boolean open;
+    private long startNanos;
+    private long queryAtNanos;
+
+    DigestExchange(LocalDigests local) { this.local = local; }
+
+    /** Returns whether this node or a member that answers still lacks its digest. */
+    boolean isOpen() { return open; }
+
+    void receive(StateNotice notice, Turn turn) {
+        if (notice.kind() != Kind.DIGEST_QUERY) {
+            Answer known = answerOf(notice.from(), notice.id());
+            if (known == null || known.notice.kind() == Kind.COMPUTING) {
+                answers.put(notice.from(), new Answer(notice, turn.nowNanos()));
+            }
+        } else if (mark != null && mark.id == notice.id()) {
+            answer(notice.from(), mark, turn);
+        }
+    }
+
+    private @Nullable Answer answerOf(NodeId member, long id) {
+        Answer answer = answers.get(member);
+        return answer != null && answer.notice.id() == id ? answer : null;
+    }
+
+    private void answer(NodeId to, Mark own, Turn turn) {
+        turn.send(to, announced, own.id, local.format, announced == Kind.DIGEST ? own.digest : 0);
+    }
+
+    /** Discards the digest of a replica that has left the group. */
+    void forget(NodeId member) { answers.remove(member); }
+
+    /** Returns whether the applier has reached a mark that {@link #advance} has not seen. */
+    boolean hasNewMark() { return local.latest != mark; }
+
+    /** Sends the due notices. Returns the comparison so far, or null while this node lacks its own result. */
+    @Nullable StateComparison advance(Turn turn) {
+        if (hasNewMark()) {
+            mark = local.latest;
+            announced = Kind.COMPUTING;
+            open = true;
+            startNanos = turn.nowNanos();
+            queryAtNanos = turn.retryAtNanos();
+        }
+        Mark own = mark;
+        if (own == null) { return null; }
+        if (announced != own.progress) {
+            announced = own.progress;
+            turn.peers().forEach(peer -> answer(peer, own, turn));
+        }
+        List<NodeId> awaited = turn.peers().stream().filter(peer -> isAwaited(peer, own, turn)).toList();
+        open &= announced == Kind.COMPUTING || !awaited.isEmpty();
+        if (open && turn.nowNanos() - queryAtNanos >= 0) {
+            queryAtNanos = turn.retryAtNanos();
+            awaited.forEach(peer -> turn.send(peer, Kind.DIGEST_QUERY, own.id, 0, 0));
+        }
+        return announced == Kind.COMPUTING ? null : compare(own, turn);
+    }
+
+    private boolean isAwaited(NodeId peer, Mark own, Turn turn) {
+        Answer answer = answerOf(peer, own.id);
+        if (answer == null) {
+            return turn.nowNanos() - startNanos < turn.patienceNanos() && !turn.isTooOld(peer) && !turn.isAbsent(peer);
+        }
+        return answer.notice.kind() == Kind.COMPUTING && turn.nowNanos() - answer.atNanos < turn.patienceNanos();
+    }
+
+    private StateComparison compare(Mark own, Turn turn) {
+        Map<NodeId, Long> digests = new HashMap<>();
+        for (NodeId peer : turn.peers()) {
+            Answer answer = answerOf(peer, own.id);
+            if (answer != null && answer.notice.kind() == Kind.DIGEST && answer.notice.format() == local.format) {
+                digests.put(peer, answer.notice.value());
+            }
+        }
+        if (announced == Kind.DIGEST) { digests.put(turn.self(), own.digest); }
+        return Divergence.judge(own.index, turn.self(), turn.members(), digests);
+    }
+}

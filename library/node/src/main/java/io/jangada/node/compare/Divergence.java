@@ -1,0 +1,75 @@
+package io.jangada.node.compare;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import io.jangada.core.quorum.Quorum;
+import java.util.Set;
+import java.util.SortedSet;
+import io.jangada.api.StateComparison;
+import java.util.TreeSet;
+
+/** The rule that names suspects, and the suspects that no later comparison has cleared. Not thread-safe. */
+final class Divergence {
+    private final NodeId self;
+
+    /** The members whose latest digest differed from that of this node. */
+    private final SortedSet<NodeId> different = new TreeSet<>();
+
+    private @Nullable StateComparison current;
+
+    Divergence(NodeId self) { this.self = self; }
+
+    static StateComparison judge(long index, NodeId self, Membership members, Map<NodeId, Long> digests) {
+        Long agreed = Quorum.agreed(members, digests::get);
+        // An only voter is a majority, but no better evidence than its learner.
+        boolean decided = agreed != null && Collections.frequency(digests.values(), agreed) > 1;
+        boolean differ = Set.copyOf(digests.values()).size() > 1;
+        List<NodeId> equal = new ArrayList<>();
+        List<NodeId> suspects = new ArrayList<>();
+        List<NodeId> missing = new ArrayList<>();
+        for (NodeId member : Turn.withState(members)) {
+            Long digest = digests.get(member);
+            if (digest == null) {
+                missing.add(member);
+            } else if (digest.equals(digests.get(self))) {
+                equal.add(member);
+            }
+            if (digest != null && (decided ? !digest.equals(agreed) : differ)) { suspects.add(member); }
+        }
+        return new StateComparison(index, equal, suspects, decided, missing);
+    }
+
+    @Nullable StateComparison current() { return current; }
+
+    boolean suspectsSelf() { return current != null && current.suspects().contains(self); }
+
+    /** Adds a result. A member that is missing in it stays a suspect. */
+    void add(StateComparison result) {
+        if (!result.equal().contains(self)) { return; }
+        different.addAll(result.suspects());
+        result.equal().forEach(different::remove);
+        if (result.decided() && result.suspects().contains(self)) {
+            current = result;
+        } else if (current == null || !result.suspects().isEmpty()) {
+            derive(result, result.decided());
+        } else {
+            derive(current, current.decided() || result.decided());
+        }
+    }
+
+    /** Clears a member that was removed or rebuilt. */
+    void forget(NodeId member) {
+        if (different.remove(member) && current != null) { derive(current, current.decided()); }
+    }
+
+    private void derive(StateComparison found, boolean decided) {
+        SortedSet<NodeId> suspects = new TreeSet<>(different);
+        suspects.addAll(decided ? List.of() : found.equal());
+        current = different.isEmpty() ? null : new StateComparison(found.index(), found.equal(), List.copyOf(suspects), decided, found.missing());
+    }
+}

@@ -1,0 +1,117 @@
+package io.jangada.node.compare;
+
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.node.thread.UserCalls;
+import io.jangada.core.message.StateNotice.Kind;
+import io.jangada.api.spi.Clock;
+
+
+/** The digests of this node. The applier takes the state at each mark, the snapshot worker reads it, and the loop gets the result. */
+public final class LocalDigests {
+    final int version;
+    final int format;
+
+    /** True if the state machine is known to supply digests. */
+    volatile boolean supported;
+
+    /** True if entries may have changed the state since the latest mark. */
+    volatile boolean changed;
+
+    /** The index of the latest state that has come from the disk or from another member. */
+    volatile long loadedIndex;
+
+    volatile @Nullable Mark latest;
+
+    private final StateMachine<?> machine;
+    private final Runnable wakeLoop;
+    private final Clock clock;
+    private final AtomicReference<@Nullable Mark> waiting = new AtomicReference<>();
+    private Runnable wakeWorker = () -> {};
+    private boolean probed;
+
+    public LocalDigests(StateMachine<?> machine, Runnable wakeLoop, Clock clock) {
+        this.machine = machine;
+        this.wakeLoop = wakeLoop;
+        this.clock = clock;
+        this.version = machine.stateMachineVersion();
+        this.format = machine.digestFormat();
+        if (version < 0) {
+            throw new IllegalArgumentException("stateMachineVersion() is " + version + "; it must be 0 or more");
+        }
+    }
+
+    /** Sets the callback that requests a call of {@link #compute}. */
+    public void onWork(Runnable callback) { wakeWorker = callback; }
+
+    /** Records that the state at this index is from an earlier run or from a snapshot. */
+    public void loaded(long index) {
+        loadedIndex = Math.max(loadedIndex, index);
+        if (supported) { wakeLoop.run(); }
+    }
+
+    /** Records an applied entry. Returns whether it is a mark, for which the caller must call {@link #take}. */
+    public boolean applied(Entry entry) {
+        if (entry.markId().isPresent()) {
+            return entry.index() > loadedIndex;
+        }
+        if (!changed && (entry.type() != EntryType.NO_OP || entry.epochMillis().isPresent())) {
+            changed = true;
+            if (supported) { wakeLoop.run(); }
+        }
+        return false;
+    }
+
+    /** Finds out, once, whether the state machine supplies digests. Call it between two batches. */
+    public void probe(UserCalls calls) {
+        if (!probed) {
+            probed = true;
+            Optional<StateSnapshot> state = stateOf(calls);
+            supported = state.isPresent();
+            if (supported) {
+                discard(new Mark(0, 0, state.get()));
+                wakeLoop.run();
+            }
+        }
+    }
+
+    private Optional<StateSnapshot> stateOf(UserCalls calls) {
+        calls.begin("StateMachine.stateForDigest");
+        try {
+            return machine.stateForDigest();
+        } finally {
+            calls.end();
+        }
+    }
+
+    /** Takes the state after the batch that ends with this mark, and cancels the previous digest. */
+    public void take(Entry entry, UserCalls calls) {
+        Mark previous = latest;
+        if (previous != null) { previous.superseded = true; }
+        Mark next = new Mark(entry.index(), entry.markId().orElseThrow(), stateOf(calls).orElse(null));
+        changed = false;
+        latest = next;
+        discard(waiting.getAndSet(next));
+        wakeWorker.run();
+        wakeLoop.run();
+    }
+
+    private void discard(@Nullable Mark mark) {
+        if (mark != null) { mark.compute(clock, () -> true); }
+    }
+
+    /** Computes the waiting digest, if there is one. */
+    public void compute(BooleanSupplier abandoned) {
+        Mark mark = waiting.getAndSet(null);
+        if (mark != null) {
+            mark.compute(clock, abandoned);
+            wakeLoop.run();
+        }
+    }
+}

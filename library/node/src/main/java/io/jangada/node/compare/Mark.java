@@ -1,0 +1,80 @@
+package io.jangada.node.compare;
+
+import java.util.function.BooleanSupplier;
+import java.io.BufferedOutputStream;
+import java.util.zip.CRC32C;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
+import java.io.OutputStream;
+import io.jangada.api.StateSnapshot;
+import static io.jangada.api.internal.GroupScope.inGroup;
+import io.jangada.core.message.StateNotice.Kind;
+import io.jangada.api.spi.Clock;
+import java.util.zip.CRC32;
+
+/** An applied mark, and the digest of this node's state at its index. Thread-safe. */
+final class Mark {
+    private static final Logger LOG = LoggerFactory.getLogger(Mark.class);
+
+    final long index;
+    final long id;
+    private final @Nullable StateSnapshot state;
+
+    /** Publishes the digest and the cost. */
+    volatile Kind progress;
+
+    long digest;
+    long costNanos;
+    volatile boolean superseded;
+
+    Mark(long index, long id, @Nullable StateSnapshot state) {
+        this.index = index;
+        this.id = id;
+        this.state = state;
+        this.progress = state == null ? Kind.NO_DIGEST : Kind.COMPUTING;
+    }
+
+    /** Computes the digest and closes the state. A failure ends only this digest. */
+    void compute(Clock clock, BooleanSupplier abandoned) {
+        long startNanos = clock.nanoTime();
+        Checksums sums = new Checksums(() -> superseded || abandoned.getAsBoolean());
+        Kind result = Kind.NO_DIGEST;
+        try (StateSnapshot open = state) {
+            if (open != null && !sums.cancelled.getAsBoolean()) {
+                OutputStream out = new BufferedOutputStream(sums);
+                open.writeTo(out);
+                out.flush();
+                digest = sums.high.getValue() << Integer.SIZE | sums.low.getValue();
+                result = Kind.DIGEST;
+            }
+        } catch (Throwable e) {
+            if (!sums.cancelled.getAsBoolean()) {
+                LOG.warn(inGroup("cannot read the state at index {}, so it is not compared"), index, e);
+            }
+        }
+        costNanos = clock.nanoTime() - startNanos;
+        // A PrintStream hides the exception of a cancellation, and the digest is then incomplete.
+        progress = sums.cancelled.getAsBoolean() ? Kind.NO_DIGEST : result;
+    }
+
+    /** Two checksums with different polynomials, which processors compute much faster than a cryptographic hash. */
+    private static final class Checksums extends OutputStream {
+        final CRC32C high = new CRC32C();
+        final CRC32 low = new CRC32();
+        final BooleanSupplier cancelled;
+
+        Checksums(BooleanSupplier cancelled) { this.cancelled = cancelled; }
+
+        @Override
+        public void write(int value) throws IOException { write(new byte[] {(byte) value}); }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            if (cancelled.getAsBoolean()) { throw new IOException("the digest is cancelled"); }
+            high.update(bytes, from, length);
+            low.update(bytes, from, length);
+        }
+    }
+}

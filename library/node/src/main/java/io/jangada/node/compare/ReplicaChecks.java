@@ -1,0 +1,136 @@
+package io.jangada.node.compare;
+
+import java.util.function.BiConsumer;
+import io.jangada.node.thread.CallbackExecutor;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import io.jangada.core.step.Effects;
+import io.jangada.node.request.Inbox;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.List;
+import io.jangada.node.NodeConfig;
+import org.jspecify.annotations.Nullable;
+import io.jangada.node.observe.Observers;
+import java.util.Queue;
+import io.jangada.core.Raft;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.ReadLevel;
+import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.node.request.RequestArguments;
+import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RequestFuture;
+import io.jangada.api.spi.SnapshotStore;
+import java.util.SplittableRandom;
+import io.jangada.api.StateComparison;
+import io.jangada.core.message.StateNotice;
+import java.util.function.Supplier;
+import io.jangada.node.request.Request;
+import io.jangada.core.message.StateNotice.Kind;
+import io.jangada.api.spi.Clock;
+
+
+/** Passes calls and notices about digests and versions to the thread of the loop, and runs their work there. */
+public final class ReplicaChecks {
+    private static final int MAX_WAITING = 1_024;
+
+    /** The parts of a node that the checks use. */
+    public record Parts(Inbox<?> inbox, SnapshotStore snapshots, Observers observers, CallbackExecutor callbacks, ComparisonBudget budget, Clock clock) {}
+
+    private final Raft raft;
+    private final Supplier<NodeConfig> config;
+    private final LocalDigests local;
+    private final Parts parts;
+    private final Comparisons comparisons;
+    private final VersionSurvey versions;
+    private final SnapshotGate gate = new SnapshotGate();
+    private final Queue<Consumer<Turn>> input = new LinkedBlockingQueue<>(2 * MAX_WAITING);
+    private final Queue<RequestFuture<?>> calls = new LinkedBlockingQueue<>(MAX_WAITING);
+
+    public ReplicaChecks(Raft raft, Supplier<NodeConfig> config, LocalDigests local, Parts parts, long seed) {
+        this.raft = raft;
+        this.config = config;
+        this.local = local;
+        this.parts = parts;
+        // Ids must differ between nodes and runs, even if their seeds are close together.
+        long firstId = new SplittableRandom(seed).nextLong() >>> 2;
+        this.comparisons = new Comparisons(raft.status().self(), local, parts, firstId);
+        this.versions = new VersionSurvey(local.version, firstId);
+    }
+
+    /** See {@code RaftNode.compareStates}. Thread-safe. */
+    public CompletableFuture<StateComparison> compare(long deadlineNanos, Consumer<Request.Read<?>> reader) {
+        return afterRead(deadlineNanos, reader, (future, turn) -> comparisons.request(raft.status().commitIndex(), deadlineNanos, turn, (result, ended) -> finish(future, result)));
+    }
+
+    private static void finish(RequestFuture<StateComparison> future, @Nullable StateComparison result) {
+        if (result != null) {
+            future.succeed(result);
+        } else {
+            future.fail(new ReadTimeoutException("Cannot compare the states in time. Check that the leader accepts"
+                + " commands and runs release 0.5.0 or later, or allow more time"));
+        }
+    }
+
+    /** See {@code RaftNode.lowestStateMachineVersion}. Thread-safe. */
+    public CompletableFuture<Integer> lowestVersion(Consumer<Request.Read<?>> reader) {
+        return afterRead(Long.MAX_VALUE, reader, versions::request);
+    }
+
+    /** After a linearizable read, this node has all earlier commands and members. The read fails on a stopped node. */
+    private <T> CompletableFuture<T> afterRead(long deadlineNanos, Consumer<Request.Read<?>> reader, BiConsumer<RequestFuture<T>, Turn> work) {
+        RequestFuture<T> future = new RequestFuture<>();
+        future.attach(parts.callbacks, null);
+        if (!calls.offer(future)) {
+            future.fail(RequestErrors.overloaded());
+            return future;
+        }
+        future.whenComplete((result, failure) -> calls.remove(future));
+        long limitNanos = parts.clock.nanoTime() + RequestArguments.nanos(config.get().requestTimeout());
+        Request.Read<Boolean> read = new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, Math.min(deadlineNanos, limitNanos));
+        reader.accept(read);
+        read.future.whenComplete((done, failure) -> {
+            if (failure != null || !offer(turn -> work.accept(future, turn))) {
+                future.fail(failure != null ? failure : RequestErrors.overloaded());
+            }
+        });
+        return future;
+    }
+
+    /** Queues a notice. Without room for it, it is lost as on a network. Thread-safe. */
+    public void receive(StateNotice notice) {
+        boolean isVersion = notice.kind() == Kind.VERSION || notice.kind() == Kind.VERSION_QUERY;
+        if (notice.kind() != Kind.UNKNOWN) {
+            offer(isVersion ? turn -> versions.receive(notice, turn) : turn -> comparisons.receive(notice, turn));
+        }
+    }
+
+    private boolean offer(Consumer<Turn> work) {
+        boolean accepted = input.offer(work);
+        parts.inbox.wake();
+        return accepted;
+    }
+
+    /** Returns whether a later {@link #run} reads this piece of a snapshot. Only for the thread of the loop. */
+    public boolean holds(Effects.ReadChunk chunk) {
+        if (!local.supported) { return false; }
+        gate.hold(chunk);
+        parts.inbox.wake();
+        return true;
+    }
+
+    /** Does the due work, and returns the time of the next call. Only for the thread of the loop. */
+    public long run(LoopAccess loop, long nowNanos) {
+        Turn turn = new Turn(raft, loop, config.get(), nowNanos);
+        for (int left = input.size(); left > 0; left--) {
+            input.remove().accept(turn);
+        }
+        comparisons.judge(turn);
+        if (!gate.isEmpty()) { gate.run(turn, comparisons); }
+        return Math.min(comparisons.start(turn), versions.run(turn));
+    }
+
+    /** Fails the open calls, because the node has stopped. Thread-safe. */
+    public void failAll(Supplier<RaftException> why) {
+        List.copyOf(calls).forEach(future -> future.fail(why.get()));
+    }
+}
