@@ -18,7 +18,9 @@ final class LedgerShard implements RocksLogic<String> {
     public String apply(byte[] command, RocksBatch data) {
         String[] words = new String(command, UTF_8).split(" ", 3);
         String end = Objects.requireNonNullElse(data.get(data.get("") == null ? "~" : ""), "~");
-        if (!Ledger.isValid(words) || words[1].compareTo(end) > 0) {
+        if (!String.join(" ", words).matches("(?s)add .*|split .* (freeze|drop)")) {
+            throw new IllegalArgumentException("Unknown command. Upgrade this host"); // A later version may execute it.
+        } else if (!Ledger.isValid(words) || words[1].compareTo(end) > 0) {
             return Ledger.isValid(words) ? "moved " + end : Ledger.INVALID;
         } else if (words[0].equals("add")) {
             return Ledger.add(words[1], words[2], data);

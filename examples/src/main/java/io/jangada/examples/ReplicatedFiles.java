@@ -53,8 +53,10 @@ public final class ReplicatedFiles implements StateMachine<String> {
     @Override
     public String apply(long index, long term, byte[] command) {
         String[] parts = new String(command, StandardCharsets.UTF_8).split("=", 2);
-        if (parts.length < 2 || !parts[0].matches(NAME)) {
-            return "not a command"; // Not an exception: it would stop every node.
+        if (parts.length < 2) {
+            throw new IllegalArgumentException("Unknown command"); // Stops the node: a later version may execute it.
+        } else if (!parts[0].matches(NAME)) {
+            return "not a command"; // Each version rejects this name, so no node needs to stop.
         }
         try {
             // Snapshots share the previous file. Never write to it: write a new file and give it the name.

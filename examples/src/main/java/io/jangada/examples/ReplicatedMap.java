@@ -29,7 +29,7 @@ public final class ReplicatedMap implements StateMachine<String> {
     public String apply(long index, long term, byte[] command) {
         String[] parts = new String(command, StandardCharsets.UTF_8).split("=", 2);
         if (parts.length < 2) {
-            return "not a command"; // Not an exception: it would stop every node.
+            throw new IllegalArgumentException("Unknown command"); // Stops the node: a later version may execute it.
         }
         String previous = values.put(parts[0], parts[1]);
         return previous == null ? "" : previous;
@@ -44,6 +44,12 @@ public final class ReplicatedMap implements StateMachine<String> {
     @Override
     public Optional<StateSnapshot> snapshot() {
         return Optional.of(new Copy(new TreeMap<>(values)));
+    }
+
+    /** Lets the members find out if their maps differ. */
+    @Override
+    public Optional<StateSnapshot> stateForDigest() {
+        return snapshot();
     }
 
     /** Replaces the map by a snapshot: after a restart, or if this node has missed too many commands. */

@@ -1,9 +1,8 @@
 package io.jangada.examples;
 
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.GroupId;
 import io.jangada.rocksdb.RocksStateMachine;
@@ -12,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,15 +43,14 @@ final class LedgerShardTest {
         }
     }
 
-
-@Test
-void anUnknownCommandStopsTheReplica(@TempDir Path folder) throws IOException {
- try (RocksStore store = RocksStore.open(folder)) {
-  RocksStateMachine<String> shard = store.open(GroupId.FIRST, new LedgerShard());
-  for (String command : List.of("close bob now", "audit", "split m undo")) {
-   assertThatThrownBy(() -> send(shard, command)).hasMessageContaining("Unknown command");
-  }
-  assertThat(send(shard, "add zoe 1")).isEqualTo("1");
- }
-}
+    @Test
+    void anUnknownCommandStopsTheReplica(@TempDir Path folder) throws IOException {
+        try (RocksStore store = RocksStore.open(folder)) {
+            RocksStateMachine<String> shard = store.open(GroupId.FIRST, new LedgerShard());
+            for (String command : List.of("close bob now", "audit", "split m undo")) {
+                assertThatThrownBy(() -> send(shard, command)).hasMessageContaining("Unknown command");
+            }
+            assertThat(send(shard, "add zoe 1")).isEqualTo("1");
+        }
+    }
 }

@@ -1,21 +1,21 @@
 package io.jangada;
 
-import io.jangada.api.GroupId;
-import java.util.HashMap;
-import java.util.Map;
-import io.jangada.api.StateComparison;
 import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.GroupId;
 import io.jangada.api.HostStatus;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeStatus;
-import io.jangada.api.RaftNode;
+import io.jangada.api.StateComparison;
 import io.jangada.storage.SharedLogUsage;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Collects the {@link HostStatus} from the nodes and the parts of a host. */
 final class HostCensus implements MetricsListener {
     private final Map<GroupId, StateComparison> divergences = new HashMap<>();
-private HostStatus.Traffic traffic = new HostStatus.Traffic(0, 0, 0);
+    private HostStatus.Traffic traffic = new HostStatus.Traffic(0, 0, 0);
 
     private HostCensus() {}
 
@@ -27,7 +27,8 @@ private HostStatus.Traffic traffic = new HostStatus.Traffic(0, 0, 0);
                 census.count(nodes, parts.transport().idleGroups()),
                 parts.transport().memory(),
                 census.traffic,
-                new HostStatus.Log(log.syncs(), log.writtenBytes(), log.diskBytes()), Map.copyOf(census.divergences));
+                new HostStatus.Log(log.syncs(), log.writtenBytes(), log.diskBytes()),
+                Map.copyOf(census.divergences));
     }
 
     private HostStatus.Groups count(List<? extends RunningNode<?>> nodes, int idle) {
@@ -42,8 +43,10 @@ private HostStatus.Traffic traffic = new HostStatus.Traffic(0, 0, 0);
                 leading += status.raft().leads() ? 1 : 0;
                 leaderless += status.raft().leader().isNone() ? 1 : 0;
             }
-            if (status.isSuspect(status.raft().self())) { divergences.put(node.group().orElseThrow(), requireNonNull(status.divergence())); }
-failed += status.health() == NodeStatus.Health.FAILED ? 1 : 0;
+            if (status.isSuspect(status.raft().self())) {
+                divergences.put(node.group().orElseThrow(), requireNonNull(status.divergence()));
+            }
+            failed += status.health() == NodeStatus.Health.FAILED ? 1 : 0;
         }
         return new HostStatus.Groups(running, leading, leaderless, idle, failed);
     }

@@ -1,13 +1,13 @@
 package io.jangada;
 
-import io.jangada.api.NodeStatus;
-import io.jangada.api.error.SnapshotFailedException;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
+import io.jangada.api.NodeStatus;
 import io.jangada.api.Observation;
+import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.api.spi.SnapshotStore;
@@ -85,10 +85,10 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     @Override
     public InputStream exportSnapshot(SnapshotMeta snapshot) {
         NodeStatus status = status();
-if (status.isSuspect(status.raft().self())) {
- throw new SnapshotFailedException("Cannot export the snapshot: " + status.divergence(), null);
-}
-InputStream content = PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"));
+        if (status.isSuspect(status.raft().self())) {
+            throw new SnapshotFailedException("Cannot export the snapshot: " + status.divergence(), null);
+        }
+        InputStream content = PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"));
         return new InputStream() {
             @Override
             public int read() throws IOException {

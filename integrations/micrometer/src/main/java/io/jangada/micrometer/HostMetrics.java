@@ -52,7 +52,11 @@ public final class HostMetrics implements MeterBinder, AutoCloseable {
         groups(meters, "leaderless", HostStatus.Groups::leaderless);
         groups(meters, "idle", HostStatus.Groups::idle);
         groups(meters, "failed", HostStatus.Groups::failed);
-meters.gauge("jangada.host.groups.diverged", Tags.empty(), "Groups whose state on this host may be wrong", () -> host.get().divergences().size());
+        meters.gauge(
+                "jangada.host.groups.diverged",
+                Tags.empty(),
+                "Groups whose state on this host may be wrong",
+                () -> host.get().divergences().size());
         bytes(meters, "memory.used", "Memory of all groups", now -> now.memory().usedBytes());
         bytes(meters, "memory.limit", "Limit of that memory", now -> now.memory()
                 .limitBytes());

@@ -22,7 +22,7 @@ final class NodeMeters implements MetricsListener {
     private final CommandMeters commands;
     private final StorageMeters storage;
     private final MemberGauges members;
-private final SuspectGauges suspects;
+    private final SuspectGauges suspects;
     private final NetworkMeters network;
     private final Timer loop;
     private final Timer leaderless;
@@ -85,8 +85,8 @@ private final SuspectGauges suspects;
                 "Part of the latest snapshot from a leader that has arrived",
                 () -> receivedPart);
         new StatusGauges(node).registerWith(registry);
-this.suspects = new SuspectGauges(node, registry);
-node.onStatusChange(suspects);
+        this.suspects = new SuspectGauges(node, registry);
+        node.onStatusChange(suspects);
     }
 
     private void registerQueues() {
@@ -100,7 +100,7 @@ node.onStatusChange(suspects);
 
     void remove() {
         suspects.close();
-registry.removeAll();
+        registry.removeAll();
     }
 
     @Override

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Clients can send any bytes, and an exception in {@link StateMachine#apply} stops all nodes. So return a result for
- * invalid commands too. Thread-safe.
+ * bytes that no version will execute, and admit only trusted clients. Thread-safe.
  */
 public final class RemoteServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteServer.class);

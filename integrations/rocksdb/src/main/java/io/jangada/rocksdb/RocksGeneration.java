@@ -45,7 +45,7 @@ final class RocksGeneration implements AutoCloseable {
     private static final int POSITION_BYTES = 1 + 2 * Long.BYTES;
 
     final Path folder;
-final RocksViews views;
+    final RocksViews views;
     private final RocksDB db;
     private final ReadOptions reads = new ReadOptions();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
@@ -54,7 +54,7 @@ final RocksViews views;
     private RocksGeneration(Path folder, RocksDB db) {
         this.folder = folder;
         this.db = db;
-this.views = new RocksViews(db);
+        this.views = new RocksViews(db);
     }
 
     static RocksGeneration open(Path folder, Options options) throws IOException {
@@ -186,7 +186,7 @@ this.views = new RocksViews(db);
     public void close() {
         changes.close();
         views.closeAll();
-db.close();
+        db.close();
         unlogged.close();
         reads.close();
     }

@@ -10,7 +10,10 @@ import io.jangada.api.StateMachine;
  */
 @FunctionalInterface
 public interface RocksLogic<R> {
-    /** Applies a command. An exception stops the node, so return a result for an invalid command. */
+    /**
+     * Applies a command. An exception stops the node, so throw one for an unknown command, and return a result for a
+     * command that every version rejects.
+     */
     R apply(byte[] command, RocksBatch data);
 
     /** Answers the read of a remote client. It cannot change the data. An exception fails only this read. */
@@ -23,6 +26,8 @@ public interface RocksLogic<R> {
         return false;
     }
 
-/** See {@link StateMachine#stateMachineVersion}. The default is 0. */
-default int stateMachineVersion() { return 0; }
+    /** See {@link StateMachine#stateMachineVersion}. The default is 0. */
+    default int stateMachineVersion() {
+        return 0;
+    }
 }

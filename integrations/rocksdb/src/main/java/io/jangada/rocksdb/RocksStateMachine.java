@@ -109,17 +109,23 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
     }
 
     @Override
-    public synchronized Optional<StateSnapshot> stateForDigest() { return Optional.of(data().views.open()); }
+    public synchronized Optional<StateSnapshot> stateForDigest() {
+        return Optional.of(data().views.open());
+    }
 
-/** Returns a constant, so that members with different logic are compared. */
-@Override
-public int digestFormat() { return RocksViews.FORMAT; }
+    /** Returns a constant, so that members with different logic are compared. */
+    @Override
+    public int digestFormat() {
+        return RocksViews.FORMAT;
+    }
 
-@Override
-public int stateMachineVersion() { return logic.stateMachineVersion(); }
+    @Override
+    public int stateMachineVersion() {
+        return logic.stateMachineVersion();
+    }
 
-@Override
-public boolean freesSpace(byte[] command) {
+    @Override
+    public boolean freesSpace(byte[] command) {
         return logic.freesSpace(command);
     }
 

@@ -1,16 +1,16 @@
 package io.jangada.rocksdb;
 
-import java.util.concurrent.ConcurrentHashMap;
+import io.jangada.api.StateSnapshot;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.List;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import java.util.Set;
-import io.jangada.api.StateSnapshot;
 
 /** Views of the committed data of one database, for digests. They neither flush it nor fill its cache. Thread-safe. */
 final class RocksViews {
@@ -20,7 +20,9 @@ final class RocksViews {
     private final RocksDB db;
     private final Set<View> open = ConcurrentHashMap.newKeySet();
 
-    RocksViews(RocksDB db) { this.db = db; }
+    RocksViews(RocksDB db) {
+        this.db = db;
+    }
 
     StateSnapshot open() {
         View view = new View();
@@ -29,7 +31,9 @@ final class RocksViews {
     }
 
     /** Makes the open views fail. Native code would crash the process after the database is closed. */
-    void closeAll() { open.forEach(View::close); }
+    void closeAll() {
+        open.forEach(View::close);
+    }
 
     private final class View implements StateSnapshot {
         private final ReadOptions reads = new ReadOptions().setFillCache(false);
@@ -51,12 +55,15 @@ final class RocksViews {
             try {
                 cursor.status();
             } catch (RocksDBException e) {
-                throw new IOException("Cannot read " + db.getName() + ": " + e.getMessage() + ". Rebuild this replica", e);
+                throw new IOException(
+                        "Cannot read " + db.getName() + ": " + e.getMessage() + ". Rebuild this replica", e);
             }
         }
 
         private RocksIterator cursor() throws IOException {
-            if (closed) { throw new IOException("The database was closed, or replaced by a snapshot"); }
+            if (closed) {
+                throw new IOException("The database was closed, or replaced by a snapshot");
+            }
             return cursor;
         }
 

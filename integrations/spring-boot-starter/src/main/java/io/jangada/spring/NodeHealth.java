@@ -19,12 +19,14 @@ record NodeHealth(String status, Map<String, Object> details) {
     }
 
     static NodeHealth of(HostStatus status, int stored) {
- return status.divergences().entrySet().stream().findFirst()
-  .map(first -> down("In group " + first.getKey() + ", " + first.getValue() + ". Diverged groups: " + status.divergences().size()))
-  .orElseGet(() -> of(status.groups(), stored));
-}
+        return status.divergences().entrySet().stream()
+                .findFirst()
+                .map(first -> down("In group " + first.getKey() + ", " + first.getValue() + ". Diverged groups: "
+                        + status.divergences().size()))
+                .orElseGet(() -> of(status.groups(), stored));
+    }
 
-/** One group without a leader must not take the host out of service for all others. */
+    /** One group without a leader must not take the host out of service for all others. */
     static NodeHealth of(HostStatus.Groups groups, int stored) {
         boolean down = stored > 0 && groups.leaderless() == groups.running();
         Map<String, Object> details = new LinkedHashMap<>();
@@ -59,8 +61,8 @@ record NodeHealth(String status, Map<String, Object> details) {
 
     private static NodeHealth verdict(NodeStatus status) {
         if (status.isSuspect(status.raft().self())) {
- return down("The replicas have diverged: " + status.divergence());
-} else if (status.health() == NodeStatus.Health.FAILED) {
+            return down("The replicas have diverged: " + status.divergence());
+        } else if (status.health() == NodeStatus.Health.FAILED) {
             return down("The node has failed. Remove the cause and restart it: " + status.failure());
         } else if (status.waitingFor() != null) {
             return down("The node waits for " + status.waitingFor());

@@ -122,13 +122,17 @@ public abstract class ForwardingNode<R> implements RaftNode<R> {
     }
 
     @Override
-    public CompletableFuture<StateComparison> compareStates(Duration timeout) { return node.compareStates(timeout); }
+    public CompletableFuture<StateComparison> compareStates(Duration timeout) {
+        return node.compareStates(timeout);
+    }
 
-@Override
-public CompletableFuture<Integer> lowestStateMachineVersion() { return node.lowestStateMachineVersion(); }
+    @Override
+    public CompletableFuture<Integer> lowestStateMachineVersion() {
+        return node.lowestStateMachineVersion();
+    }
 
-@Override
-public List<PeerProgress> progress() {
+    @Override
+    public List<PeerProgress> progress() {
         return node.progress();
     }
 

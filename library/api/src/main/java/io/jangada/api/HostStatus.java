@@ -2,13 +2,17 @@ package io.jangada.api;
 
 import java.util.Map;
 
-/** The state of a host of many groups at one moment, with its totals since its start.
+/**
+ * The state of a host of many groups at one moment, with its totals since its start.
  *
  * @param divergences the {@link NodeStatus#divergence} of each group whose replica on this host is a suspect
  */
-public record HostStatus(Groups groups, Memory memory, Traffic traffic, Log log, Map<GroupId, StateComparison> divergences) {
-/** Creates the status of a host without divergences. */
-public HostStatus(Groups groups, Memory memory, Traffic traffic, Log log) { this(groups, memory, traffic, log, Map.of()); }
+public record HostStatus(
+        Groups groups, Memory memory, Traffic traffic, Log log, Map<GroupId, StateComparison> divergences) {
+    /** Creates the status of a host without divergences. */
+    public HostStatus(Groups groups, Memory memory, Traffic traffic, Log log) {
+        this(groups, memory, traffic, log, Map.of());
+    }
 
     /**
      * The numbers of the groups that have been started and are not closed.

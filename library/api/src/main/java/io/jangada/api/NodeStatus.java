@@ -26,11 +26,20 @@ public record NodeStatus(
         DiskStatus disk,
         boolean removed,
         NodeId rejectedBy,
-        @Nullable String waitingFor, @Nullable StateComparison divergence) {
-/** Creates the status of a node that knows of no divergence. */
-public NodeStatus(Health health, RaftStatus raft, long appliedIndex, @Nullable Throwable failure, DiskStatus disk, boolean removed, NodeId rejectedBy, @Nullable String waitingFor) {
- this(health, raft, appliedIndex, failure, disk, removed, rejectedBy, waitingFor, null);
-}
+        @Nullable String waitingFor,
+        @Nullable StateComparison divergence) {
+    /** Creates the status of a node that knows of no divergence. */
+    public NodeStatus(
+            Health health,
+            RaftStatus raft,
+            long appliedIndex,
+            @Nullable Throwable failure,
+            DiskStatus disk,
+            boolean removed,
+            NodeId rejectedBy,
+            @Nullable String waitingFor) {
+        this(health, raft, appliedIndex, failure, disk, removed, rejectedBy, waitingFor, null);
+    }
 
     /** Creates the status of a node that waits for nothing. */
     public NodeStatus(
@@ -66,27 +75,30 @@ public NodeStatus(Health health, RaftStatus raft, long appliedIndex, @Nullable T
     }
 
     /**
-     * Returns whether this node votes, is no suspect, and has a leader and an intact log. Only then may a deployment stop the next
-     * member.
+     * Returns whether this node votes, is no suspect, and has a leader and an intact log. Only then may a deployment
+     * stop the next member.
      */
     public boolean ready() {
         return health == Health.RUNNING
-                && waitingFor == null && !isSuspect(raft.self())
+                && waitingFor == null
+                && !isSuspect(raft.self())
                 && raft.damage().isNone()
                 && !raft.leader().isNone()
                 && raft.currentMembership().isVoter(raft.self());
     }
 
     /** Returns whether the {@link #divergence} names this member. */
-public boolean isSuspect(NodeId member) { return divergence != null && divergence.suspects().contains(member); }
+    public boolean isSuspect(NodeId member) {
+        return divergence != null && divergence.suspects().contains(member);
+    }
 
-/** The states of a node's life. */
+    /** The states of a node's life. */
     public enum Health {
         /** The node takes part in its group. */
         RUNNING,
         /**
-         * The node has stopped because a write to its disk failed, its state machine threw an exception or differs from the majority, or an
-         * invariant was violated. It rejects all requests. Remove the cause and start it again.
+         * The node has stopped because a write to its disk failed, its state machine threw an exception or differs from
+         * the majority, or an invariant was violated. It rejects all requests. Remove the cause and start it again.
          */
         FAILED,
         /** The node was closed. */

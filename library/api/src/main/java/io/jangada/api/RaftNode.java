@@ -201,7 +201,7 @@ public interface RaftNode<R> extends AutoCloseable {
      * <p>Reading the stream fails if the node deletes the snapshot meanwhile, because it has taken newer ones.
      *
      * @param snapshot the result of {@link #takeSnapshot}
- * @throws io.jangada.api.error.SnapshotFailedException if this node is a {@linkplain NodeStatus#isSuspect suspect}
+     * @throws io.jangada.api.error.SnapshotFailedException if this node is a {@linkplain NodeStatus#isSuspect suspect}
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */
     default InputStream exportSnapshot(SnapshotMeta snapshot) {
@@ -239,25 +239,29 @@ public interface RaftNode<R> extends AutoCloseable {
     }
 
     /**
- * Compares the {@linkplain StateMachine#stateForDigest digests} of all members, after every command that was acknowledged before this call. Commands continue meanwhile. A member that is silent for the request timeout is missing in the result.
- *
- * @param timeout the time until the future fails. Each member reads its whole state
- * @throws UnsupportedOperationException if this class of nodes does not implement the method
- */
-default CompletableFuture<StateComparison> compareStates(Duration timeout) {
- throw new UnsupportedOperationException(getClass() + " cannot compare states");
-}
+     * Compares the {@linkplain StateMachine#stateForDigest digests} of all members, after every command that was
+     * acknowledged before this call. Commands continue meanwhile. A member that is silent for the request timeout is
+     * missing in the result.
+     *
+     * @param timeout the time until the future fails. Each member reads its whole state
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default CompletableFuture<StateComparison> compareStates(Duration timeout) {
+        throw new UnsupportedOperationException(getClass() + " cannot compare states");
+    }
 
-/**
- * Asks all members except witnesses for their {@link StateMachine#stateMachineVersion}, and returns the lowest. A member has version 0 if it does not answer within the request timeout, or runs a release before 0.5.0. The future fails as that of {@link #readBarrier} does.
- *
- * @throws UnsupportedOperationException if this class of nodes does not implement the method
- */
-default CompletableFuture<Integer> lowestStateMachineVersion() {
- throw new UnsupportedOperationException(getClass() + " does not report versions");
-}
+    /**
+     * Asks all members except witnesses for their {@link StateMachine#stateMachineVersion}, and returns the lowest. A
+     * member has version 0 if it does not answer within the request timeout, or runs a release before 0.5.0. The future
+     * fails as that of {@link #readBarrier} does.
+     *
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default CompletableFuture<Integer> lowestStateMachineVersion() {
+        throw new UnsupportedOperationException(getClass() + " does not report versions");
+    }
 
-/**
+    /**
      * Returns how far each other member has replicated the log of this leader, at most one heartbeat interval ago. On
      * other nodes, the list is empty.
      */

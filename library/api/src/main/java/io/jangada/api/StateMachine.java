@@ -29,7 +29,8 @@ import java.util.Optional;
  *   <li><strong>Deterministic</strong>: the effect and the result of a command depend only on the command and the
  *       state. Do not use clocks, random numbers or the iteration order of hash tables.
  *   <li><strong>Exceptions</strong>: an exception stops this node ({@link NodeStatus.Health#FAILED}), because its state
- *       could differ from that of the others. Return a result for a command that every version rejects. Throw an exception for an unknown command, which a later version may execute.
+ *       could differ from that of the others. Return a result for a command that every version rejects. Throw an
+ *       exception for an unknown command, which a later version may execute.
  *   <li><strong>Threads</strong>: the node makes one call at a time, on one thread. Only {@link #freesSpace} can be
  *       called by any thread. Use {@link RaftNode#read} to query the state on the same thread.
  *   <li><strong>Storage</strong>: a state machine in memory implements {@link #snapshot} and {@link #restore}, or the
@@ -177,19 +178,34 @@ public interface StateMachine<R> {
                 + " StateSnapshot.files()");
     }
 
+    /**
+     * Returns the state from which the node computes a digest, to compare it with those of the other members. A member
+     * that differs from the majority stops. Called as {@link #snapshot} is, so it must be fast. The node calls only
+     * {@link StateSnapshot#writeTo} and {@code close}, on another thread. Several results and a snapshot can be open at
+     * once.
+     *
+     * <p>Equal states must write equal bytes on all members, also after a restore. If your snapshots do, return
+     * {@code snapshot()}. If you maintain a hash of the state, write only that.
+     *
+     * @return the state, or always empty if this state machine is not compared
+     */
+    default Optional<StateSnapshot> stateForDigest() {
+        return Optional.empty();
+    }
 
-/**
- * Returns the state from which the node computes a digest, to compare it with those of the other members. A member that differs from the majority stops. Called as {@link #snapshot} is, so it must be fast. The node calls only {@link StateSnapshot#writeTo} and {@code close}, on another thread. Several results and a snapshot can be open at once.
- *
- * <p>Equal states must write equal bytes on all members, also after a restore. If your snapshots do, return {@code snapshot()}. If you maintain a hash of the state, write only that.
- *
- * @return the state, or always empty if this state machine is not compared
- */
-default Optional<StateSnapshot> stateForDigest() { return Optional.empty(); }
+    /**
+     * Returns the format of {@link #stateForDigest}. Only members with equal formats are compared. The default is
+     * {@link #stateMachineVersion}. Called once, at the start.
+     */
+    default int digestFormat() {
+        return stateMachineVersion();
+    }
 
-/** Returns the format of {@link #stateForDigest}. Only members with equal formats are compared. The default is {@link #stateMachineVersion}. Called once, at the start. */
-default int digestFormat() { return stateMachineVersion(); }
-
-/** Returns the version of this code for {@link RaftNode#lowestStateMachineVersion}: 0 or more. Raise it with each new command. Called once, at the start. */
-default int stateMachineVersion() { return 0; }
+    /**
+     * Returns the version of this code for {@link RaftNode#lowestStateMachineVersion}: 0 or more. Raise it with each
+     * new command. Called once, at the start.
+     */
+    default int stateMachineVersion() {
+        return 0;
+    }
 }

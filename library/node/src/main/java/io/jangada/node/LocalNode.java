@@ -1,9 +1,5 @@
 package io.jangada.node;
 
-import io.jangada.node.compare.ComparisonBudget;
-import io.jangada.node.compare.LocalDigests;
-import io.jangada.node.compare.ReplicaChecks;
-import io.jangada.api.StateComparison;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
@@ -14,6 +10,7 @@ import io.jangada.api.Observation;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.ResultAt;
 import io.jangada.api.RuntimeSettings;
+import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;
 import io.jangada.api.internal.GroupErrors;
@@ -37,6 +34,9 @@ import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.StateRestorer;
 import io.jangada.node.apply.Stores;
 import io.jangada.node.bootstrap.SurveySetup;
+import io.jangada.node.compare.ComparisonBudget;
+import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.NoSnapshots;
@@ -107,7 +107,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private final NodeLifecycle<R> lifecycle;
     private final InboxWriter<R> writer;
     private final LeaderExit exit;
-private final ReplicaChecks checks;
+    private final ReplicaChecks checks;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
@@ -134,9 +134,15 @@ private final ReplicaChecks checks;
                 .orElseGet(() -> raft.membershipAt(raft.status().commitIndex()));
 
         LocalDigests digests = new LocalDigests(stateMachine, inbox::wake, clock);
-var shared = new ReplicaChecks.Parts(inbox, ports.snapshots(), observers, callbacks, host == null ? new ComparisonBudget() : host.budget(), clock);
-this.checks = new ReplicaChecks(raft, config::current, digests, shared, seed);
-SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
+        var shared = new ReplicaChecks.Parts(
+                inbox,
+                ports.snapshots(),
+                observers,
+                callbacks,
+                host == null ? new ComparisonBudget() : host.budget(),
+                clock);
+        this.checks = new ReplicaChecks(raft, config::current, digests, shared, seed);
+        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
         SnapshotTrigger trigger =
                 new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
         Journal journal = new Journal(ports.storage(), inbox, meters, clock);
@@ -155,7 +161,8 @@ SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observer
                 background,
                 requests,
                 meters,
-                initial.raft().limits(), checks);
+                initial.raft().limits(),
+                checks);
         LoopReports reports = new LoopReports(initial, observers, meters);
         LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, transport, meters);
         LoopTimers timers =
@@ -180,7 +187,8 @@ SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observer
      */
     public static <R> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
-        ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop.survey, node.checks));
+        ports.transport()
+                .register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop.survey, node.checks));
         return node;
     }
 
@@ -383,13 +391,17 @@ SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observer
     }
 
     @Override
-    public CompletableFuture<StateComparison> compareStates(Duration timeout) { return checks.compare(deadlineNanos(requirePositive(timeout)), writer::read); }
+    public CompletableFuture<StateComparison> compareStates(Duration timeout) {
+        return checks.compare(deadlineNanos(requirePositive(timeout)), writer::read);
+    }
 
-@Override
-public CompletableFuture<Integer> lowestStateMachineVersion() { return checks.lowestVersion(writer::read); }
+    @Override
+    public CompletableFuture<Integer> lowestStateMachineVersion() {
+        return checks.lowestVersion(writer::read);
+    }
 
-@Override
-public List<PeerProgress> progress() {
+    @Override
+    public List<PeerProgress> progress() {
         return loop.progress();
     }
 

@@ -1,250 +1,290 @@
 package io.jangada.node;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.DataInputStream;
-import java.time.Duration;
-import java.util.HashMap;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
-import io.jangada.core.model.MemberInfo;
-import io.jangada.core.model.MembershipChange;
-import io.jangada.core.model.MembershipStep;
-import io.jangada.api.error.NodeClosedException;
-import io.jangada.core.model.NodeId;
-import io.jangada.api.NodeStatus;
-import java.util.Optional;
-import java.io.OutputStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
-import io.jangada.api.StateComparison;
-import io.jangada.api.StateMachine;
-import io.jangada.api.StateSnapshot;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
+import static io.jangada.node.Group.bytes;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.jangada.node.Group.bytes;
+
+import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
+import io.jangada.api.StateComparison;
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.api.error.NodeClosedException;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ComparisonsTest {
- private static final Duration MINUTE = Duration.ofMinutes(1);
- private final Map<NodeId, Count> counts = new HashMap<>();
- private Group group = new Group(Group.Setup.of(1));
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private final Map<NodeId, Count> counts = new HashMap<>();
+    private Group group = new Group(Group.Setup.of(1));
 
- private static final class Count implements StateMachine<String> {
-  long count;
-  int version = 1;
-  int open;
-  Runnable whileRead = () -> {};
+    private static final class Count implements StateMachine<String> {
+        long count;
+        int version = 1;
+        int open;
+        Runnable whileRead = () -> {};
 
-  @Override
-  public String apply(long index, long term, byte[] command) { return String.valueOf(++count); }
+        @Override
+        public String apply(long index, long term, byte[] command) {
+            return String.valueOf(++count);
+        }
 
-  @Override
-  public Optional<StateSnapshot> snapshot() { return Optional.of(StateSnapshot.of(ByteBuffer.allocate(8).putLong(count).array())); }
+        @Override
+        public Optional<StateSnapshot> snapshot() {
+            return Optional.of(
+                    StateSnapshot.of(ByteBuffer.allocate(8).putLong(count).array()));
+        }
 
-  @Override
-  public void restore(long index, long term, InputStream state) throws IOException { count = new DataInputStream(state).readLong(); }
+        @Override
+        public void restore(long index, long term, InputStream state) throws IOException {
+            count = new DataInputStream(state).readLong();
+        }
 
-  @Override
-  public int stateMachineVersion() { return version; }
+        @Override
+        public int stateMachineVersion() {
+            return version;
+        }
 
-  @Override
-  public Optional<StateSnapshot> stateForDigest() {
-   byte[] state = bytes(version + " " + count);
-   open++;
-   return Optional.of(new StateSnapshot() {
-    @Override
-    public void writeTo(OutputStream out) throws IOException { whileRead.run(); out.write(state); }
+        @Override
+        public Optional<StateSnapshot> stateForDigest() {
+            byte[] state = bytes(version + " " + count);
+            open++;
+            return Optional.of(new StateSnapshot() {
+                @Override
+                public void writeTo(OutputStream out) throws IOException {
+                    whileRead.run();
+                    out.write(state);
+                }
 
-    @Override
-    public void close() { open--; }
-   });
-  }
- }
+                @Override
+                public void close() {
+                    open--;
+                }
+            });
+        }
+    }
 
- /** Starts a group that node 1 leads, with one command. */
- private void start(int full, int witnesses) {
-  group = new Group(Group.Setup.of(full + witnesses), witnesses);
-  for (int id = 1; id <= full; id++) { restart(id, 1); }
-  group.pass(3_000);
-  await(group.elect().transferLeadership(NodeId.of(1), MINUTE));
-  write(1);
- }
+    /** Starts a group that node 1 leads, with one command. */
+    private void start(int full, int witnesses) {
+        group = new Group(Group.Setup.of(full + witnesses), witnesses);
+        for (int id = 1; id <= full; id++) {
+            restart(id, 1);
+        }
+        group.pass(3_000);
+        await(group.elect().transferLeadership(NodeId.of(1), MINUTE));
+        write(1);
+    }
 
- private void restart(long id, int version) {
-  Count count = new Count();
-  count.version = version;
-  counts.put(NodeId.of(id), count);
-  group.otherMachines.put(NodeId.of(id), () -> count);
-  group.restart(NodeId.of(id));
- }
+    private void restart(long id, int version) {
+        Count count = new Count();
+        count.version = version;
+        counts.put(NodeId.of(id), count);
+        group.otherMachines.put(NodeId.of(id), () -> count);
+        group.restart(NodeId.of(id));
+    }
 
- private void addLearner(long id, int version) {
-  group.add(NodeId.of(id));
-  restart(id, version);
-  await(group.node(1).changeMembership(MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(id), MemberInfo.at("host:" + id))), MINUTE));
- }
+    private void addLearner(long id, int version) {
+        group.add(NodeId.of(id));
+        restart(id, version);
+        await(group.node(1)
+                .changeMembership(
+                        MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(id), MemberInfo.at("host:" + id))),
+                        MINUTE));
+    }
 
- private Count count(long id) { return requireNonNull(counts.get(NodeId.of(id))); }
+    private Count count(long id) {
+        return requireNonNull(counts.get(NodeId.of(id)));
+    }
 
- private void write(int commands) {
-  for (int i = 0; i < commands; i++) { await(group.node(1).propose(bytes("x"))); }
- }
+    private void write(int commands) {
+        for (int i = 0; i < commands; i++) {
+            await(group.node(1).propose(bytes("x")));
+        }
+    }
 
- private <T> T await(CompletableFuture<T> future) {
-  for (int i = 0; i < 2_000 && !future.isDone(); i++) { group.pass(50); }
-  assertThat(future).isDone();
-  return future.join();
- }
+    private <T> T await(CompletableFuture<T> future) {
+        for (int i = 0; i < 2_000 && !future.isDone(); i++) {
+            group.pass(50);
+        }
+        assertThat(future).isDone();
+        return future.join();
+    }
 
- private StateComparison compare(long at) { return await(group.node(at).compareStates(MINUTE)); }
+    private StateComparison compare(long at) {
+        return await(group.node(at).compareStates(MINUTE));
+    }
 
- private NodeStatus status(long id) { return group.node(id).status(); }
+    private NodeStatus status(long id) {
+        return group.node(id).status();
+    }
 
- private static List<NodeId> ids(long... ids) { return Arrays.stream(ids).mapToObj(NodeId::of).toList(); }
+    private static List<NodeId> ids(long... ids) {
+        return Arrays.stream(ids).mapToObj(NodeId::of).toList();
+    }
 
- @ParameterizedTest
- @ValueSource(longs = {1, 2, 4})
- void aWrongLeaderFollowerOrLearnerStopsAndAllMembersNameIt(long wrong) {
-  start(3, 0);
-  addLearner(4, 1);
-  group.pass(1_000);
-  List<StateComparison> events = new ArrayList<>();
-  group.nodes.values().forEach(node -> node.observe(StateComparison.class, events::add));
-  count(wrong).count++;
-  group.pass(65_000);
-  assertThat(events).hasSize(4).allMatch(event -> event.decided() && event.suspects().equals(ids(wrong)));
-  assertThat(status(wrong).failure()).hasMessageContaining("members [" + wrong + "] differ");
-  assertThat(compare(3).missing()).isEqualTo(ids(wrong));
-  assertThat(status(3).isSuspect(NodeId.of(wrong))).isTrue();
-  assertThat(status(3).ready()).isTrue();
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 4})
+    void aWrongLeaderFollowerOrLearnerStopsAndAllMembersNameIt(long wrong) {
+        start(3, 0);
+        addLearner(4, 1);
+        group.pass(1_000);
+        List<StateComparison> events = new ArrayList<>();
+        group.nodes.values().forEach(node -> node.observe(StateComparison.class, events::add));
+        count(wrong).count++;
+        group.pass(65_000);
+        assertThat(events)
+                .hasSize(4)
+                .allMatch(event -> event.decided() && event.suspects().equals(ids(wrong)));
+        assertThat(status(wrong).failure()).hasMessageContaining("members [" + wrong + "] differ");
+        assertThat(compare(3).missing()).isEqualTo(ids(wrong));
+        assertThat(status(3).isSuspect(NodeId.of(wrong))).isTrue();
+        assertThat(status(3).ready()).isTrue();
 
-  restart(wrong, 1);
-  group.pass(10_000);
-  assertThat(status(3).divergence()).isNull();
-  assertThat(counts.values()).allMatch(count -> count.open == 0);
- }
+        restart(wrong, 1);
+        group.pass(10_000);
+        assertThat(status(3).divergence()).isNull();
+        assertThat(counts.values()).allMatch(count -> count.open == 0);
+    }
 
- @ParameterizedTest
- @CsvSource({"2,0,false", "2,1,false", "3,0,false", "1,0,true"})
- void withoutAMajorityAllAreSuspectsAndNoneStops(int full, int witnesses, boolean learner) {
-  start(full, witnesses);
-  if (learner) { addLearner(2, 1); }
-  counts.forEach((id, count) -> count.count += id.value());
-  StateComparison result = compare(2);
-  assertThat(result.decided()).isFalse();
-  assertThat(result.missing()).isEmpty();
-  assertThat(result.suspects()).containsExactlyInAnyOrderElementsOf(counts.keySet());
-  write(1);
-  assertThat(counts.keySet()).map(id -> status(id.value())).allMatch(each -> each.health() == Health.RUNNING && !each.ready());
- }
+    @ParameterizedTest
+    @CsvSource({"2,0,false", "2,1,false", "3,0,false", "1,0,true"})
+    void withoutAMajorityAllAreSuspectsAndNoneStops(int full, int witnesses, boolean learner) {
+        start(full, witnesses);
+        if (learner) {
+            addLearner(2, 1);
+        }
+        counts.forEach((id, count) -> count.count += id.value());
+        StateComparison result = compare(2);
+        assertThat(result.decided()).isFalse();
+        assertThat(result.missing()).isEmpty();
+        assertThat(result.suspects()).containsExactlyInAnyOrderElementsOf(counts.keySet());
+        write(1);
+        assertThat(counts.keySet())
+                .map(id -> status(id.value()))
+                .allMatch(each -> each.health() == Health.RUNNING && !each.ready());
+    }
 
- @Test
- void aWrongLeaderIsFoundBeforeANewMemberGetsItsSnapshot() {
-  start(3, 0);
-  count(1).count = 100;
-  await(group.node(1).takeSnapshot());
-  addLearner(4, 1);
-  group.pass(10_000);
-  assertThat(count(4).count).isEqualTo(1);
-  assertThat(status(1).health()).isEqualTo(Health.FAILED);
- }
+    @Test
+    void aWrongLeaderIsFoundBeforeANewMemberGetsItsSnapshot() {
+        start(3, 0);
+        count(1).count = 100;
+        await(group.node(1).takeSnapshot());
+        addLearner(4, 1);
+        group.pass(10_000);
+        assertThat(count(4).count).isEqualTo(1);
+        assertThat(status(1).health()).isEqualTo(Health.FAILED);
+    }
 
- private void leaveThirdBehindASnapshot() {
-  group.cutOff.add(NodeId.of(3));
-  write(30);
-  group.pass(12_000);
-  await(group.node(1).takeSnapshot());
-  await(group.node(2).takeSnapshot());
-  group.cutOff.clear();
- }
+    private void leaveThirdBehindASnapshot() {
+        group.cutOff.add(NodeId.of(3));
+        write(30);
+        group.pass(12_000);
+        await(group.node(1).takeSnapshot());
+        await(group.node(2).takeSnapshot());
+        group.cutOff.clear();
+    }
 
- @Test
- void aSuspectCannotMakeAMajorityWithItsSnapshot() {
-  start(3, 0);
-  count(1).count = 100;
-  leaveThirdBehindASnapshot();
-  group.pass(70_000);
-  assertThat(count(3).count).isEqualTo(1);
-  assertThat(requireNonNull(status(2).divergence()).suspects()).isEqualTo(ids(1, 2));
+    @Test
+    void aSuspectCannotMakeAMajorityWithItsSnapshot() {
+        start(3, 0);
+        count(1).count = 100;
+        leaveThirdBehindASnapshot();
+        group.pass(70_000);
+        assertThat(count(3).count).isEqualTo(1);
+        assertThat(requireNonNull(status(2).divergence()).suspects()).isEqualTo(ids(1, 2));
 
-  // The remedy in the manual: stop the wrong member, and restart the right one.
-  group.node(1).close();
-  restart(2, 1);
-  group.pass(15_000);
-  assertThat(count(3).count).isEqualTo(31);
- }
+        // The remedy in the manual: stop the wrong member, and restart the right one.
+        group.paused.add(NodeId.of(1));
+        restart(2, 1);
+        group.pass(15_000);
+        assertThat(count(3).count).isEqualTo(31);
+    }
 
- @Test
- void aSnapshotThatTheMajorityNeedsIsSentAndComparedLater() {
-  start(3, 0);
-  leaveThirdBehindASnapshot();
-  group.node(2).close();
-  group.pass(4_000);
-  assertThat(count(3).count).isEqualTo(31);
-  assertThat(compare(3).equal()).isEqualTo(ids(1, 3));
- }
+    @Test
+    void aSnapshotThatTheMajorityNeedsIsSentAndComparedLater() {
+        start(3, 0);
+        leaveThirdBehindASnapshot();
+        group.paused.add(NodeId.of(2));
+        group.pass(4_000);
+        assertThat(count(3).count).isEqualTo(31);
+        assertThat(compare(3).equal()).isEqualTo(ids(1, 3));
+    }
 
- @Test
- void aGroupWithoutCommandsWritesNoFurtherMarks() {
-  start(3, 0);
-  long before = status(1).raft().lastIndex();
-  group.pass(250_000);
-  assertThat(status(1).raft().lastIndex()).isEqualTo(before + 1);
- }
+    @Test
+    void aGroupWithoutCommandsWritesNoFurtherMarks() {
+        start(3, 0);
+        long before = status(1).raft().lastIndex();
+        group.pass(250_000);
+        assertThat(status(1).raft().lastIndex()).isEqualTo(before + 1);
+    }
 
- @Test
- void commandsContinueDuringASlowDigestAndTheOthersWaitForIt() {
-  start(3, 0);
-  count(2).whileRead = () -> {
-   group.pass(20_000);
-   write(2);
-   group.pass(100);
-  };
-  assertThat(compare(3).equal()).isEqualTo(ids(1, 2, 3));
-  assertThat(count(2).count).isEqualTo(3);
- }
+    @Test
+    void commandsContinueDuringASlowDigestAndTheOthersWaitForIt() {
+        start(3, 0);
+        count(2).whileRead = () -> {
+            group.pass(20_000);
+            write(2);
+            group.pass(100);
+        };
+        assertThat(compare(3).equal()).isEqualTo(ids(1, 2, 3));
+        assertThat(count(2).count).isEqualTo(3);
+    }
 
- @Test
- void anotherFormatAndAnUnreadableStateAreNotCompared() {
-  start(5, 0);
-  restart(4, 2);
-  count(5).whileRead = () -> { throw new IllegalStateException("unreadable"); };
-  assertThat(compare(1).missing()).isEqualTo(ids(4, 5));
-  assertThat(group.nodes.values()).allMatch(node -> node.status().ready());
- }
+    @Test
+    void anotherFormatAndAnUnreadableStateAreNotCompared() {
+        start(5, 0);
+        restart(4, 2);
+        count(5).whileRead = () -> {
+            throw new IllegalStateException("unreadable");
+        };
+        assertThat(compare(1).missing()).isEqualTo(ids(4, 5));
+        assertThat(group.nodes.values()).allMatch(node -> node.status().ready());
+    }
 
- @Test
- void theLowestVersionIncludesLearnersAndSilentMembersButNoWitness() {
-  start(2, 1);
-  addLearner(4, 2);
-  restart(2, 3);
-  assertThat(await(group.node(2).lowestStateMachineVersion())).isEqualTo(1);
-  restart(1, 3);
-  group.pass(5_000);
-  assertThat(await(group.node(2).lowestStateMachineVersion())).isEqualTo(2);
-  group.cutOff.add(NodeId.of(4));
-  assertThat(await(group.node(2).lowestStateMachineVersion())).isZero();
+    @Test
+    void theLowestVersionIncludesLearnersAndSilentMembersButNoWitness() {
+        start(2, 1);
+        addLearner(4, 2);
+        restart(2, 3);
+        assertThat(await(group.node(2).lowestStateMachineVersion())).isEqualTo(1);
+        restart(1, 3);
+        group.pass(5_000);
+        assertThat(await(group.node(2).lowestStateMachineVersion())).isEqualTo(2);
+        group.cutOff.add(NodeId.of(4));
+        assertThat(await(group.node(2).lowestStateMachineVersion())).isZero();
 
-  CompletableFuture<Integer> open = group.node(2).lowestStateMachineVersion();
-  group.pass(100);
-  group.node(2).close();
-  assertThatThrownBy(() -> await(open)).hasCauseInstanceOf(NodeClosedException.class);
-  assertThatThrownBy(() -> compare(2)).hasCauseInstanceOf(NodeClosedException.class);
- }
+        CompletableFuture<Integer> open = group.node(2).lowestStateMachineVersion();
+        group.pass(100);
+        group.node(2).close();
+        assertThatThrownBy(() -> await(open)).hasCauseInstanceOf(NodeClosedException.class);
+        assertThatThrownBy(() -> compare(2)).hasCauseInstanceOf(NodeClosedException.class);
+    }
 
- @Test
- void aMemberWithAnOlderReleaseHasVersionZero() {
-  start(3, 0);
-  requireNonNull(group.receivers.get(NodeId.of(1))).peerConnected(NodeId.of(3), 0, Set.of());
-  assertThat(await(group.node(1).lowestStateMachineVersion())).isZero();
- }
+    @Test
+    void aMemberWithAnOlderReleaseHasVersionZero() {
+        start(3, 0);
+        requireNonNull(group.receivers.get(NodeId.of(1))).peerConnected(NodeId.of(3), 0, Set.of());
+        assertThat(await(group.node(1).lowestStateMachineVersion())).isZero();
+    }
 }

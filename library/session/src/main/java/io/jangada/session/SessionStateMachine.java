@@ -282,17 +282,25 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
         return inner.snapshot().map(state -> new SessionSnapshot(initialLimits, table, state, durable != null));
     }
 
-    /** Returns that of the wrapped state machine. The stored results are not compared, because their texts may differ. */
-@Override
-public Optional<StateSnapshot> stateForDigest() { return inner.stateForDigest(); }
+    /**
+     * Returns that of the wrapped state machine. The stored results are not compared, because their texts may differ.
+     */
+    @Override
+    public Optional<StateSnapshot> stateForDigest() {
+        return inner.stateForDigest();
+    }
 
-@Override
-public int digestFormat() { return inner.digestFormat(); }
+    @Override
+    public int digestFormat() {
+        return inner.digestFormat();
+    }
 
-@Override
-public int stateMachineVersion() { return inner.stateMachineVersion(); }
+    @Override
+    public int stateMachineVersion() {
+        return inner.stateMachineVersion();
+    }
 
-@Override
+    @Override
     public void restore(long index, long term, InputStream state) throws IOException {
         BufferedInputStream buffered = new BufferedInputStream(state);
         SessionTable restored = new SessionSnapshotReader(initialLimits, buffered).read();

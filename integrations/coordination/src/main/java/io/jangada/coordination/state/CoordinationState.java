@@ -287,12 +287,16 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
     }
 
     @Override
-public Optional<StateSnapshot> stateForDigest() { return snapshot(); }
+    public Optional<StateSnapshot> stateForDigest() {
+        return snapshot();
+    }
 
-@Override
-public int digestFormat() { return SNAPSHOT_FORMAT; }
+    @Override
+    public int digestFormat() {
+        return SNAPSHOT_FORMAT;
+    }
 
-private void writeAllButMaps(DataOutputStream out) throws IOException {
+    private void writeAllButMaps(DataOutputStream out) throws IOException {
         out.writeInt(SNAPSHOT_FORMAT);
         for (long number : new long[] {index, lastToken, clockMillis, clockTerm, nextStepMillis}) {
             out.writeLong(number);

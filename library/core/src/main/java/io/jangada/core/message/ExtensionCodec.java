@@ -27,7 +27,7 @@ public final class ExtensionCodec {
     private static final long HEARTBEAT_ID = 0;
     private static final long MOVED_ID = -1;
     private static final long HISTORY_ID = -3;
- private static final long STATE_ID = -4;
+    private static final long STATE_ID = -4;
 
     /** The {@code readIndex} that stands for {@link Finding#REJECTED}. */
     private static final long REJECTION = 1;
@@ -35,7 +35,7 @@ public final class ExtensionCodec {
     private static final int HEARTBEAT_HEADER_BYTES = 17;
     private static final int ROW_BYTES = 33;
     private static final int HISTORY_HEADER_BYTES = 17;
- private static final int STATE_BYTES = 32;
+    private static final int STATE_BYTES = 32;
 
     private ExtensionCodec() {}
 
@@ -65,10 +65,10 @@ public final class ExtensionCodec {
         } else if (message instanceof HistoryNotice notice) {
             return new ForwardRequest(notice.from(), notice.to(), NO_TERM, HISTORY_ID, bytesOf(notice));
         } else if (message instanceof StateNotice notice) {
- Cursor out = new Cursor(new byte[STATE_BYTES]);
- out.put(notice.kind().code()).put(notice.id()).put(notice.format()).put(notice.value());
- return new ForwardRequest(notice.from(), notice.to(), NO_TERM, STATE_ID, out.bytes);
-} else if (message instanceof MovedNotice notice) {
+            Cursor out = new Cursor(new byte[STATE_BYTES]);
+            out.put(notice.kind().code()).put(notice.id()).put(notice.format()).put(notice.value());
+            return new ForwardRequest(notice.from(), notice.to(), NO_TERM, STATE_ID, out.bytes);
+        } else if (message instanceof MovedNotice notice) {
             return new ForwardRequest(
                     notice.from(), notice.to(), NO_TERM, MOVED_ID, MembershipCodec.encode(notice.members()));
         }
@@ -94,13 +94,15 @@ public final class ExtensionCodec {
     }
 
     private static Message decodeState(ForwardRequest request) {
- if (request.command().length < STATE_BYTES) { return request; }
- Cursor in = new Cursor(request.command());
- StateNotice.Kind kind = StateNotice.Kind.ofCode(in.number());
- return new StateNotice(request.from(), request.to(), kind, in.number(), (int) in.number(), in.number());
-}
+        if (request.command().length < STATE_BYTES) {
+            return request;
+        }
+        Cursor in = new Cursor(request.command());
+        StateNotice.Kind kind = StateNotice.Kind.ofCode(in.number());
+        return new StateNotice(request.from(), request.to(), kind, in.number(), (int) in.number(), in.number());
+    }
 
-private static Message decodeWithMembership(ForwardRequest request) {
+    private static Message decodeWithMembership(ForwardRequest request) {
         try {
             if (request.requestId() == MOVED_ID) {
                 return new MovedNotice(request.from(), request.to(), MembershipCodec.decode(request.command()));

@@ -15,7 +15,8 @@ public sealed interface ExtensionMessage extends Message
                 HostHeartbeat,
                 TransferNotice,
                 MovedNotice,
-                HistoryNotice, StateNotice,
+                HistoryNotice,
+                StateNotice,
                 ReplicaNotice,
                 ReplicaMessage {
 

@@ -58,8 +58,8 @@ public final class MessageText {
         } else if (message instanceof FoundingReport m) {
             return " " + m.finding();
         } else if (message instanceof StateNotice m) {
- return " " + m.kind() + " " + m.id() + ": " + m.value();
-} else if (message instanceof HistoryNotice m) {
+            return " " + m.kind() + " " + m.id() + ": " + m.value();
+        } else if (message instanceof HistoryNotice m) {
             return " " + m.stage() + ", membership " + m.latest().index() + (m.asks() ? ", asks" : "");
         } else if (message instanceof MovedNotice m) {
             return " " + m.members().members();

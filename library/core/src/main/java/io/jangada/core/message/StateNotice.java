@@ -8,7 +8,8 @@ import io.jangada.core.model.NodeId;
  * @param id the {@linkplain io.jangada.core.model.Entry#markId() id of a mark}, or the number of a query for versions
  * @param format the format of a digest; otherwise 0
  */
-public record StateNotice(NodeId from, NodeId to, Kind kind, long id, int format, long value) implements ExtensionMessage {
+public record StateNotice(NodeId from, NodeId to, Kind kind, long id, int format, long value)
+        implements ExtensionMessage {
     /** The meaning of a notice. The codes are part of the wire format. */
     public enum Kind {
         /** A kind of a later version. */

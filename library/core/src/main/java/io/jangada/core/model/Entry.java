@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  */
 public final class Entry {
     private static final byte[] EMPTY = new byte[0];
- private static final byte MARK = 1;
+    private static final byte MARK = 1;
 
     private final long index;
     private final long term;
@@ -43,11 +43,15 @@ public final class Entry {
     }
 
     /** Returns a no-op at which the members compare their states. Releases before 0.5.0 ignore its payload. */
-public static Entry mark(long index, long term, long id) {
- return new Entry(index, term, EntryType.NO_OP, new PayloadWriter().u64(id).u8(MARK).toBytes());
-}
+    public static Entry mark(long index, long term, long id) {
+        return new Entry(
+                index,
+                term,
+                EntryType.NO_OP,
+                new PayloadWriter().u64(id).u8(MARK).toBytes());
+    }
 
-public static Entry command(long index, long term, byte[] payload) {
+    public static Entry command(long index, long term, byte[] payload) {
         return new Entry(index, term, EntryType.COMMAND, payload);
     }
 
@@ -80,11 +84,13 @@ public static Entry command(long index, long term, byte[] payload) {
     }
 
     /** Returns the id of an entry that {@link #mark} has created; empty for all other entries. */
-public OptionalLong markId() {
- return type == EntryType.NO_OP && payload.length == Long.BYTES + 1 && payload[Long.BYTES] == MARK ? OptionalLong.of(new PayloadReader(payload, "a mark").u64()) : OptionalLong.empty();
-}
+    public OptionalLong markId() {
+        return type == EntryType.NO_OP && payload.length == Long.BYTES + 1 && payload[Long.BYTES] == MARK
+                ? OptionalLong.of(new PayloadReader(payload, "a mark").u64())
+                : OptionalLong.empty();
+    }
 
-/** Returns the size that counts against limits, in bytes: the payload and a fixed overhead. */
+    /** Returns the size that counts against limits, in bytes: the payload and a fixed overhead. */
     public int weight() {
         return weight;
     }

@@ -22,6 +22,6 @@ public enum PeerFeature {
     APPLIED_INDEX,
     /** Notices that show to which group a log belongs. */
     HISTORIES,
- /** Notices with the digest or the version of a state machine. */
- DIGESTS
+    /** Notices with the digest or the version of a state machine. */
+    DIGESTS
 }

@@ -1,13 +1,13 @@
 package io.jangada.core.quorum;
 
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Majorities of a membership. A joint membership needs a majority of its old and one of its new voters (§6). */
 public final class Quorum {
@@ -46,15 +46,17 @@ public final class Quorum {
     }
 
     /** Returns the value that a majority has reported, or null. */
-public static <T> @Nullable T agreed(Membership membership, Function<NodeId, @Nullable T> reported) {
- for (NodeId voter : membership.voters()) {
-  T value = reported.apply(voter);
-  if (value != null && isMajority(membership, other -> value.equals(reported.apply(other)))) { return value; }
- }
- return null;
-}
+    public static <T> @Nullable T agreed(Membership membership, Function<NodeId, @Nullable T> reported) {
+        for (NodeId voter : membership.voters()) {
+            T value = reported.apply(voter);
+            if (value != null && isMajority(membership, other -> value.equals(reported.apply(other)))) {
+                return value;
+            }
+        }
+        return null;
+    }
 
-private static int majority(int voters) {
+    private static int majority(int voters) {
         return voters / 2 + 1;
     }
 }

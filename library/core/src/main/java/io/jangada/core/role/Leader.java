@@ -287,11 +287,13 @@ final class Leader extends ActiveRole {
 
     @Override
     public void onAppendMark(Event.AppendMark event) {
- if (acceptsWork()) { proposals.appendMark(event.id()); }
-}
+        if (acceptsWork()) {
+            proposals.appendMark(event.id());
+        }
+    }
 
-@Override
-public void onAppendTime(Event.AppendTime event) {
+    @Override
+    public void onAppendTime(Event.AppendTime event) {
         if (acceptsWork()) {
             proposals.appendTime(event.epochMillis());
         }

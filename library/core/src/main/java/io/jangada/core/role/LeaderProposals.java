@@ -121,13 +121,13 @@ final class LeaderProposals {
     }
 
     void appendMark(long id) {
- if (!reserved && context.disk.space().isAmple()) {
-  append(Entry.mark(context.log.lastIndex() + 1, context.term(), id));
-  replicator.sendToAll(context.now(), context.out());
- }
-}
+        if (!reserved && context.disk.space().isAmple()) {
+            append(Entry.mark(context.log.lastIndex() + 1, context.term(), id));
+            replicator.sendToAll(context.now(), context.out());
+        }
+    }
 
-/** Appends an entry that is not a command. */
+    /** Appends an entry that is not a command. */
     void append(Entry entry) {
         context.append(entry);
         rounds.entryCreated(entry.index(), context.now());

@@ -1,6 +1,5 @@
 package io.jangada.core.role;
 
-import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeResponse;
@@ -14,6 +13,7 @@ import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.TransferNotice;
 import io.jangada.core.message.VoteRequest;
@@ -49,7 +49,10 @@ final class SenderFilter {
 
     /** @param raisesTerm whether the message has a higher term than this node */
     boolean accepts(Message message, boolean raisesTerm) {
-        if (!isForThisNode(context, message) || message instanceof HostHeartbeat || message instanceof TransferNotice || message instanceof StateNotice) {
+        if (!isForThisNode(context, message)
+                || message instanceof HostHeartbeat
+                || message instanceof TransferNotice
+                || message instanceof StateNotice) {
             return false;
         }
         Membership membership = context.membership();

@@ -233,12 +233,14 @@ public sealed interface Event {
     }
 
     /** Requests an {@link Entry#mark}. Has no effect unless this node leads and accepts commands. */
-record AppendMark(long id) implements Event {
- @Override
- public void accept(EventHandler handler) { handler.onAppendMark(this); }
-}
+    record AppendMark(long id) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onAppendMark(this);
+        }
+    }
 
-/** Requests an {@link Entry#time}. Has no effect unless this node leads and accepts commands. */
+    /** Requests an {@link Entry#time}. Has no effect unless this node leads and accepts commands. */
     record AppendTime(long epochMillis) implements Event {
         @Override
         public void accept(EventHandler handler) {

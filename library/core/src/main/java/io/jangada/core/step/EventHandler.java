@@ -39,7 +39,7 @@ public interface EventHandler {
 
     default void onAppendMark(Event.AppendMark event) {}
 
-default void onReserve(Event.Reserve event) {}
+    default void onReserve(Event.Reserve event) {}
 
     default void onAppendRestore(Event.AppendRestore event) {}
 

@@ -1,6 +1,5 @@
 package io.jangada.node.apply;
 
-import io.jangada.node.compare.LocalDigests;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
 import io.jangada.api.error.RaftException;
@@ -10,6 +9,7 @@ import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.observe.ApplyTimer;
 import io.jangada.node.observe.Meters;
@@ -50,7 +50,7 @@ public final class Applier<R> extends SignalledWorker {
     private final Inbox<R> inbox;
     private final SnapshotTrigger trigger;
     private final LocalDigests digests;
-private final StateRestorer restorer;
+    private final StateRestorer restorer;
     private final UserCalls calls = new UserCalls();
     private final ApplyQueue<R> queue = new ApplyQueue<>();
     private final WaitingRequests<R> requests;
@@ -79,8 +79,8 @@ private final StateRestorer restorer;
         this.ports = ports;
         this.inbox = inbox;
         this.trigger = trigger;
-this.digests = trigger.digests();
-digests.loaded(start.recovered().applied());
+        this.digests = trigger.digests();
+        digests.loaded(start.recovered().applied());
         this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, meters);
         this.restorer = new StateRestorer(stateMachine, ports, calls, trigger);
         this.machine = new MachineCalls<>(stateMachine, calls, requests, restorer);
@@ -338,9 +338,9 @@ digests.loaded(start.recovered().applied());
         trigger.applied(entry);
         failReplaced();
         if (digests.applied(entry)) {
- endBatch();
- digests.take(entry, calls);
-} else if (lastIndex - appliedIndex >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES || requests.isDeliveryDue()) {
+            endBatch();
+            digests.take(entry, calls);
+        } else if (lastIndex - appliedIndex >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES || requests.isDeliveryDue()) {
             endBatch();
         }
     }
@@ -372,7 +372,7 @@ digests.loaded(start.recovered().applied());
             return;
         }
         digests.probe(calls);
-calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
+        calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
         try {
             trigger.batchEnded(appliedIndex, ports.clock());
         } finally {
@@ -404,7 +404,7 @@ calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
             return;
         }
         timer.restored(snapshot.sizeBytes(), startNanos);
-digests.loaded(snapshot.index());
+        digests.loaded(snapshot.index());
         lastIndex = snapshot.index();
         appliedIndex = lastIndex;
         trigger.restored(snapshot);

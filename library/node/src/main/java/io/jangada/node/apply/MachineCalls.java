@@ -122,8 +122,8 @@ final class MachineCalls<R> {
     private void failed(String how) {
         failedCall = "the state machine " + how + ". The command is committed, so every node applies it, and again at"
                 + " each start. If later versions know the command, upgrade this node. Otherwise correct the state"
- + " machine so that it returns a result for this command, the same on all nodes, and restart all"
- + " nodes with it";
+                + " machine so that it returns a result for this command, the same on all nodes, and restart all"
+                + " nodes with it";
     }
 
     private void applyOther(Entry entry) {

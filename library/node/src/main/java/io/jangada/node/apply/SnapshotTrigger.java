@@ -1,6 +1,5 @@
 package io.jangada.node.apply;
 
-import io.jangada.node.compare.LocalDigests;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.Witness;
@@ -15,6 +14,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.request.RequestErrors;
@@ -75,9 +75,11 @@ public final class SnapshotTrigger {
         setPolicy(policy);
     }
 
-    LocalDigests digests() { return writer.digests; }
+    LocalDigests digests() {
+        return writer.digests;
+    }
 
-/** Sets the callback that runs when a snapshot has been written, so that the next one can begin. */
+    /** Sets the callback that runs when a snapshot has been written, so that the next one can begin. */
     void onWritten(Runnable callback) {
         writer.onFinished(callback);
     }

@@ -18,7 +18,9 @@ final class ComparisonTimer {
         this.costNanos = costNanos;
     }
 
-    long dueNanos() { return dueNanos; }
+    long dueNanos() {
+        return dueNanos;
+    }
 
     /** Returns whether the comparison starts now. If it stays needed, the timer starts again with the longer delay. */
     boolean fires(boolean needed, Turn turn) {
@@ -30,7 +32,8 @@ final class ComparisonTimer {
             return false;
         } else if (!reserved && nowNanos >= dueNanos) {
             reserved = true;
-            dueNanos = budget.reserve(routine, costNanos.getAsLong(), turn.peers().size() + 1, nowNanos);
+            dueNanos =
+                    budget.reserve(routine, costNanos.getAsLong(), turn.peers().size() + 1, nowNanos);
         }
         boolean fires = nowNanos >= dueNanos;
         if (fires || dueNanos == Long.MAX_VALUE) {

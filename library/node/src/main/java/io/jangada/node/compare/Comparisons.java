@@ -1,33 +1,33 @@
 package io.jangada.node.compare;
 
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
-import java.util.List;
+import static io.jangada.api.internal.GroupScope.inGroup;
+
+import io.jangada.api.StateComparison;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.message.StateNotice;
+import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.LogPosition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.jangada.node.observe.Observers;
-import java.util.function.Predicate;
-import io.jangada.core.RaftStatus;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.api.spi.SnapshotStore;
-import io.jangada.api.StateComparison;
-import io.jangada.core.message.StateNotice;
-import static io.jangada.api.internal.GroupScope.inGroup;
 import io.jangada.core.step.Event;
-import io.jangada.core.message.StateNotice.Kind;
-import io.jangada.api.spi.Clock;
-
+import io.jangada.node.observe.Observers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts comparisons, and acts on their results. Only for the thread of the loop.
  *
- * <p>The leader appends a mark. Each member computes its digest at that entry, sends it to all others, and judges the digests itself. So a wrong leader is found like any other member.
+ * <p>The leader appends a mark. Each member computes its digest at that entry, sends it to all others, and judges the
+ * digests itself. So a wrong leader is found like any other member.
  */
 final class Comparisons {
     private static final Logger LOG = LoggerFactory.getLogger(Comparisons.class);
@@ -36,7 +36,8 @@ final class Comparisons {
     private static final long NANOS_PER_BYTE = 10;
 
     /** The action gets null if the request fails. */
-    private record Waiting(long afterIndex, long sinceNanos, long deadlineNanos, BiConsumer<@Nullable StateComparison, Turn> action) {}
+    private record Waiting(
+            long afterIndex, long sinceNanos, long deadlineNanos, BiConsumer<@Nullable StateComparison, Turn> action) {}
 
     private final List<Waiting> waiting = new ArrayList<>();
     private final LocalDigests local;
@@ -65,10 +66,15 @@ final class Comparisons {
 
     private long costNanos(SnapshotStore snapshots) {
         Mark latest = local.latest;
-        return latest != null && latest.progress == Kind.DIGEST ? latest.costNanos : NANOS_PER_BYTE * snapshots.newest().map(SnapshotMeta::sizeBytes).orElse(0L);
+        return latest != null && latest.progress == Kind.DIGEST
+                ? latest.costNanos
+                : NANOS_PER_BYTE
+                        * snapshots.newest().map(SnapshotMeta::sizeBytes).orElse(0L);
     }
 
-    boolean suspectsSelf() { return divergence.suspectsSelf(); }
+    boolean suspectsSelf() {
+        return divergence.suspectsSelf();
+    }
 
     /** Requests a comparison after an index. It also fails if no mark arrives within the request timeout. */
     void request(long afterIndex, long deadlineNanos, Turn turn, BiConsumer<@Nullable StateComparison, Turn> action) {
@@ -100,7 +106,9 @@ final class Comparisons {
     void judge(Turn turn) {
         StateComparison known = divergence.current();
         forgetFormer(turn.members());
-        if (exchange.isOpen()) { busyAtNanos = turn.nowNanos(); }
+        if (exchange.isOpen()) {
+            busyAtNanos = turn.nowNanos();
+        }
         StateComparison result = hasNews || exchange.isOpen() || exchange.hasNewMark() ? exchange.advance(turn) : null;
         hasNews = false;
         boolean wrong = result != null && result.decided() && result.suspects().contains(turn.self());
@@ -113,12 +121,18 @@ final class Comparisons {
             askAtNanos = turn.nowNanos();
             end(each -> each.afterIndex < result.index(), result, turn);
         }
-        if (wrong) { turn.loop().fail(String.valueOf(result)); }
-        if (!waiting.isEmpty()) { end(each -> isOverdue(each, turn), null, turn); }
+        if (wrong) {
+            turn.loop().fail(String.valueOf(result));
+        }
+        if (!waiting.isEmpty()) {
+            end(each -> isOverdue(each, turn), null, turn);
+        }
     }
 
     private boolean isOverdue(Waiting request, Turn turn) {
-        return turn.nowNanos() >= request.deadlineNanos || (!exchange.isOpen() && turn.nowNanos() - Math.max(request.sinceNanos, busyAtNanos) > turn.patienceNanos());
+        return turn.nowNanos() >= request.deadlineNanos
+                || (!exchange.isOpen()
+                        && turn.nowNanos() - Math.max(request.sinceNanos, busyAtNanos) > turn.patienceNanos());
     }
 
     private void end(Predicate<Waiting> test, @Nullable StateComparison result, Turn turn) {
@@ -175,7 +189,9 @@ final class Comparisons {
 
     /** A group whose state is compared and does not change has no timer, so it stays idle. */
     private void runTimers(RaftStatus status, Turn turn) {
-        boolean possible = local.supported && !status.leader().isNone() && members.voters().size() + members.learners().size() > 1;
+        boolean possible = local.supported
+                && !status.leader().isNone()
+                && members.voters().size() + members.learners().size() > 1;
         boolean loaded = possible && comparedIndex < local.loadedIndex && !turn.isTooOld(status.leader());
         if (afterLoad.fires(loaded, turn)) {
             request(local.loadedIndex, Long.MAX_VALUE, turn, (result, ended) -> {});

@@ -1,15 +1,13 @@
 package io.jangada.node.compare;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import io.jangada.core.model.NodeId;
-import org.jspecify.annotations.Nullable;
 import io.jangada.api.StateComparison;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.StateNotice.Kind;
-import io.jangada.api.spi.Clock;
-
+import io.jangada.core.model.NodeId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Exchanges the digests of the latest mark with all members. Only for the thread of the loop. */
 final class DigestExchange {
@@ -25,10 +23,14 @@ final class DigestExchange {
     private long startNanos;
     private long queryAtNanos;
 
-    DigestExchange(LocalDigests local) { this.local = local; }
+    DigestExchange(LocalDigests local) {
+        this.local = local;
+    }
 
     /** Returns whether this node or a member that answers still lacks its digest. */
-    boolean isOpen() { return open; }
+    boolean isOpen() {
+        return open;
+    }
 
     void receive(StateNotice notice, Turn turn) {
         if (notice.kind() != Kind.DIGEST_QUERY) {
@@ -51,13 +53,18 @@ final class DigestExchange {
     }
 
     /** Discards the digest of a replica that has left the group. */
-    void forget(NodeId member) { answers.remove(member); }
+    void forget(NodeId member) {
+        answers.remove(member);
+    }
 
     /** Returns whether the applier has reached a mark that {@link #advance} has not seen. */
-    boolean hasNewMark() { return local.latest != mark; }
+    boolean hasNewMark() {
+        return local.latest != mark;
+    }
 
     /** Sends the due notices. Returns the comparison so far, or null while this node lacks its own result. */
-    @Nullable StateComparison advance(Turn turn) {
+    @Nullable
+    StateComparison advance(Turn turn) {
         if (hasNewMark()) {
             mark = local.latest;
             announced = Kind.COMPUTING;
@@ -66,12 +73,15 @@ final class DigestExchange {
             queryAtNanos = turn.retryAtNanos();
         }
         Mark own = mark;
-        if (own == null) { return null; }
+        if (own == null) {
+            return null;
+        }
         if (announced != own.progress) {
             announced = own.progress;
             turn.peers().forEach(peer -> answer(peer, own, turn));
         }
-        List<NodeId> awaited = turn.peers().stream().filter(peer -> isAwaited(peer, own, turn)).toList();
+        List<NodeId> awaited =
+                turn.peers().stream().filter(peer -> isAwaited(peer, own, turn)).toList();
         open &= announced == Kind.COMPUTING || !awaited.isEmpty();
         if (open && turn.nowNanos() - queryAtNanos >= 0) {
             queryAtNanos = turn.retryAtNanos();
@@ -96,7 +106,9 @@ final class DigestExchange {
                 digests.put(peer, answer.notice.value());
             }
         }
-        if (announced == Kind.DIGEST) { digests.put(turn.self(), own.digest); }
+        if (announced == Kind.DIGEST) {
+            digests.put(turn.self(), own.digest);
+        }
         return Divergence.judge(own.index, turn.self(), turn.members(), digests);
     }
 }

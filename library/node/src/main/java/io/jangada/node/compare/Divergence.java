@@ -1,17 +1,17 @@
 package io.jangada.node.compare;
 
+import io.jangada.api.StateComparison;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.quorum.Quorum;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import io.jangada.core.model.Membership;
-import io.jangada.core.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import io.jangada.core.quorum.Quorum;
 import java.util.Set;
 import java.util.SortedSet;
-import io.jangada.api.StateComparison;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The rule that names suspects, and the suspects that no later comparison has cleared. Not thread-safe. */
 final class Divergence {
@@ -22,7 +22,9 @@ final class Divergence {
 
     private @Nullable StateComparison current;
 
-    Divergence(NodeId self) { this.self = self; }
+    Divergence(NodeId self) {
+        this.self = self;
+    }
 
     static StateComparison judge(long index, NodeId self, Membership members, Map<NodeId, Long> digests) {
         Long agreed = Quorum.agreed(members, digests::get);
@@ -39,18 +41,27 @@ final class Divergence {
             } else if (digest.equals(digests.get(self))) {
                 equal.add(member);
             }
-            if (digest != null && (decided ? !digest.equals(agreed) : differ)) { suspects.add(member); }
+            if (digest != null && (decided ? !digest.equals(agreed) : differ)) {
+                suspects.add(member);
+            }
         }
         return new StateComparison(index, equal, suspects, decided, missing);
     }
 
-    @Nullable StateComparison current() { return current; }
+    @Nullable
+    StateComparison current() {
+        return current;
+    }
 
-    boolean suspectsSelf() { return current != null && current.suspects().contains(self); }
+    boolean suspectsSelf() {
+        return current != null && current.suspects().contains(self);
+    }
 
     /** Adds a result. A member that is missing in it stays a suspect. */
     void add(StateComparison result) {
-        if (!result.equal().contains(self)) { return; }
+        if (!result.equal().contains(self)) {
+            return;
+        }
         different.addAll(result.suspects());
         result.equal().forEach(different::remove);
         if (result.decided() && result.suspects().contains(self)) {
@@ -64,12 +75,16 @@ final class Divergence {
 
     /** Clears a member that was removed or rebuilt. */
     void forget(NodeId member) {
-        if (different.remove(member) && current != null) { derive(current, current.decided()); }
+        if (different.remove(member) && current != null) {
+            derive(current, current.decided());
+        }
     }
 
     private void derive(StateComparison found, boolean decided) {
         SortedSet<NodeId> suspects = new TreeSet<>(different);
         suspects.addAll(decided ? List.of() : found.equal());
-        current = different.isEmpty() ? null : new StateComparison(found.index(), found.equal(), List.copyOf(suspects), decided, found.missing());
+        current = different.isEmpty()
+                ? null
+                : new StateComparison(found.index(), found.equal(), List.copyOf(suspects), decided, found.missing());
     }
 }

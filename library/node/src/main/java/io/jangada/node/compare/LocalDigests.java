@@ -1,19 +1,20 @@
 package io.jangada.node.compare;
 
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
-import io.jangada.core.model.Entry;
-import io.jangada.core.model.EntryType;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
-import io.jangada.node.thread.UserCalls;
-import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.api.spi.Clock;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
+import io.jangada.node.thread.UserCalls;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
-
-/** The digests of this node. The applier takes the state at each mark, the snapshot worker reads it, and the loop gets the result. */
+/**
+ * The digests of this node. The applier takes the state at each mark, the snapshot worker reads it, and the loop gets
+ * the result.
+ */
 public final class LocalDigests {
     final int version;
     final int format;
@@ -48,12 +49,16 @@ public final class LocalDigests {
     }
 
     /** Sets the callback that requests a call of {@link #compute}. */
-    public void onWork(Runnable callback) { wakeWorker = callback; }
+    public void onWork(Runnable callback) {
+        wakeWorker = callback;
+    }
 
     /** Records that the state at this index is from an earlier run or from a snapshot. */
     public void loaded(long index) {
         loadedIndex = Math.max(loadedIndex, index);
-        if (supported) { wakeLoop.run(); }
+        if (supported) {
+            wakeLoop.run();
+        }
     }
 
     /** Records an applied entry. Returns whether it is a mark, for which the caller must call {@link #take}. */
@@ -63,7 +68,9 @@ public final class LocalDigests {
         }
         if (!changed && (entry.type() != EntryType.NO_OP || entry.epochMillis().isPresent())) {
             changed = true;
-            if (supported) { wakeLoop.run(); }
+            if (supported) {
+                wakeLoop.run();
+            }
         }
         return false;
     }
@@ -93,8 +100,11 @@ public final class LocalDigests {
     /** Takes the state after the batch that ends with this mark, and cancels the previous digest. */
     public void take(Entry entry, UserCalls calls) {
         Mark previous = latest;
-        if (previous != null) { previous.superseded = true; }
-        Mark next = new Mark(entry.index(), entry.markId().orElseThrow(), stateOf(calls).orElse(null));
+        if (previous != null) {
+            previous.superseded = true;
+        }
+        Mark next = new Mark(
+                entry.index(), entry.markId().orElseThrow(), stateOf(calls).orElse(null));
         changed = false;
         latest = next;
         discard(waiting.getAndSet(next));
@@ -103,7 +113,9 @@ public final class LocalDigests {
     }
 
     private void discard(@Nullable Mark mark) {
-        if (mark != null) { mark.compute(clock, () -> true); }
+        if (mark != null) {
+            mark.compute(clock, () -> true);
+        }
     }
 
     /** Computes the waiting digest, if there is one. */

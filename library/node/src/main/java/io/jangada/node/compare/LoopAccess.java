@@ -1,10 +1,10 @@
 package io.jangada.node.compare;
 
-import io.jangada.core.step.Effects;
-import org.jspecify.annotations.Nullable;
 import io.jangada.api.StateComparison;
 import io.jangada.core.message.Message;
+import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
+import org.jspecify.annotations.Nullable;
 
 /** The actions of the event loop that comparisons need. Only for its thread. */
 public interface LoopAccess {

@@ -1,18 +1,19 @@
 package io.jangada.node.compare;
 
-import java.util.function.BooleanSupplier;
+import static io.jangada.api.internal.GroupScope.inGroup;
+
+import io.jangada.api.StateSnapshot;
+import io.jangada.api.spi.Clock;
+import io.jangada.core.message.StateNotice.Kind;
 import java.io.BufferedOutputStream;
-import java.util.zip.CRC32C;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
-import java.io.OutputStream;
-import io.jangada.api.StateSnapshot;
-import static io.jangada.api.internal.GroupScope.inGroup;
-import io.jangada.core.message.StateNotice.Kind;
-import io.jangada.api.spi.Clock;
-import java.util.zip.CRC32;
 
 /** An applied mark, and the digest of this node's state at its index. Thread-safe. */
 final class Mark {
@@ -65,14 +66,20 @@ final class Mark {
         final CRC32 low = new CRC32();
         final BooleanSupplier cancelled;
 
-        Checksums(BooleanSupplier cancelled) { this.cancelled = cancelled; }
+        Checksums(BooleanSupplier cancelled) {
+            this.cancelled = cancelled;
+        }
 
         @Override
-        public void write(int value) throws IOException { write(new byte[] {(byte) value}); }
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value});
+        }
 
         @Override
         public void write(byte[] bytes, int from, int length) throws IOException {
-            if (cancelled.getAsBoolean()) { throw new IOException("the digest is cancelled"); }
+            if (cancelled.getAsBoolean()) {
+                throw new IOException("the digest is cancelled");
+            }
             high.update(bytes, from, length);
             low.update(bytes, from, length);
         }

@@ -1,40 +1,45 @@
 package io.jangada.node.compare;
 
-import java.util.function.BiConsumer;
-import io.jangada.node.thread.CallbackExecutor;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import io.jangada.core.step.Effects;
-import io.jangada.node.request.Inbox;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.List;
-import io.jangada.node.NodeConfig;
-import org.jspecify.annotations.Nullable;
-import io.jangada.node.observe.Observers;
-import java.util.Queue;
-import io.jangada.core.Raft;
-import io.jangada.api.error.RaftException;
 import io.jangada.api.ReadLevel;
+import io.jangada.api.StateComparison;
+import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.Raft;
+import io.jangada.core.message.StateNotice;
+import io.jangada.core.message.StateNotice.Kind;
+import io.jangada.core.step.Effects;
+import io.jangada.node.NodeConfig;
+import io.jangada.node.observe.Observers;
+import io.jangada.node.request.Inbox;
+import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RequestFuture;
-import io.jangada.api.spi.SnapshotStore;
+import io.jangada.node.thread.CallbackExecutor;
+import java.util.List;
+import java.util.Queue;
 import java.util.SplittableRandom;
-import io.jangada.api.StateComparison;
-import io.jangada.core.message.StateNotice;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import io.jangada.node.request.Request;
-import io.jangada.core.message.StateNotice.Kind;
-import io.jangada.api.spi.Clock;
-
+import org.jspecify.annotations.Nullable;
 
 /** Passes calls and notices about digests and versions to the thread of the loop, and runs their work there. */
 public final class ReplicaChecks {
     private static final int MAX_WAITING = 1_024;
 
     /** The parts of a node that the checks use. */
-    public record Parts(Inbox<?> inbox, SnapshotStore snapshots, Observers observers, CallbackExecutor callbacks, ComparisonBudget budget, Clock clock) {}
+    public record Parts(
+            Inbox<?> inbox,
+            SnapshotStore snapshots,
+            Observers observers,
+            CallbackExecutor callbacks,
+            ComparisonBudget budget,
+            Clock clock) {}
 
     private final Raft raft;
     private final Supplier<NodeConfig> config;
@@ -59,7 +64,11 @@ public final class ReplicaChecks {
 
     /** See {@code RaftNode.compareStates}. Thread-safe. */
     public CompletableFuture<StateComparison> compare(long deadlineNanos, Consumer<Request.Read<?>> reader) {
-        return afterRead(deadlineNanos, reader, (future, turn) -> comparisons.request(raft.status().commitIndex(), deadlineNanos, turn, (result, ended) -> finish(future, result)));
+        return afterRead(
+                deadlineNanos,
+                reader,
+                (future, turn) -> comparisons.request(
+                        raft.status().commitIndex(), deadlineNanos, turn, (result, ended) -> finish(future, result)));
     }
 
     private static void finish(RequestFuture<StateComparison> future, @Nullable StateComparison result) {
@@ -67,7 +76,7 @@ public final class ReplicaChecks {
             future.succeed(result);
         } else {
             future.fail(new ReadTimeoutException("Cannot compare the states in time. Check that the leader accepts"
-                + " commands and runs release 0.5.0 or later, or allow more time"));
+                    + " commands and runs release 0.5.0 or later, or allow more time"));
         }
     }
 
@@ -77,7 +86,8 @@ public final class ReplicaChecks {
     }
 
     /** After a linearizable read, this node has all earlier commands and members. The read fails on a stopped node. */
-    private <T> CompletableFuture<T> afterRead(long deadlineNanos, Consumer<Request.Read<?>> reader, BiConsumer<RequestFuture<T>, Turn> work) {
+    private <T> CompletableFuture<T> afterRead(
+            long deadlineNanos, Consumer<Request.Read<?>> reader, BiConsumer<RequestFuture<T>, Turn> work) {
         RequestFuture<T> future = new RequestFuture<>();
         future.attach(parts.callbacks, null);
         if (!calls.offer(future)) {
@@ -85,8 +95,10 @@ public final class ReplicaChecks {
             return future;
         }
         future.whenComplete((result, failure) -> calls.remove(future));
-        long limitNanos = parts.clock.nanoTime() + RequestArguments.nanos(config.get().requestTimeout());
-        Request.Read<Boolean> read = new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, Math.min(deadlineNanos, limitNanos));
+        long limitNanos =
+                parts.clock.nanoTime() + RequestArguments.nanos(config.get().requestTimeout());
+        Request.Read<Boolean> read =
+                new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, Math.min(deadlineNanos, limitNanos));
         reader.accept(read);
         read.future.whenComplete((done, failure) -> {
             if (failure != null || !offer(turn -> work.accept(future, turn))) {
@@ -112,7 +124,9 @@ public final class ReplicaChecks {
 
     /** Returns whether a later {@link #run} reads this piece of a snapshot. Only for the thread of the loop. */
     public boolean holds(Effects.ReadChunk chunk) {
-        if (!local.supported) { return false; }
+        if (!local.supported) {
+            return false;
+        }
         gate.hold(chunk);
         parts.inbox.wake();
         return true;
@@ -125,7 +139,9 @@ public final class ReplicaChecks {
             input.remove().accept(turn);
         }
         comparisons.judge(turn);
-        if (!gate.isEmpty()) { gate.run(turn, comparisons); }
+        if (!gate.isEmpty()) {
+            gate.run(turn, comparisons);
+        }
         return Math.min(comparisons.start(turn), versions.run(turn));
     }
 

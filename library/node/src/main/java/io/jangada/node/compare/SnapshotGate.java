@@ -1,33 +1,47 @@
 package io.jangada.node.compare;
 
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.quorum.Quorum;
 import io.jangada.core.step.Effects;
 import java.util.List;
 import java.util.Map;
-import io.jangada.core.model.NodeId;
-import io.jangada.core.quorum.Quorum;
-import io.jangada.core.RaftStatus;
 import java.util.TreeMap;
 
-/** Holds the pieces of a snapshot until this leader has compared its state, and while it is a suspect. A copy of a wrong state could outvote the right one. Only for the thread of the loop. */
+/**
+ * Holds the pieces of a snapshot until this leader has compared its state, and while it is a suspect. A copy of a wrong
+ * state could outvote the right one. Only for the thread of the loop.
+ */
 final class SnapshotGate {
     private final Map<NodeId, Effects.ReadChunk> held = new TreeMap<>();
 
     /** Snapshots up to this index need no further comparison. */
     private long clearedIndex;
 
-    /** A later snapshot can replace the cleared one during the comparison. Another comparison could end the same way. */
+    /**
+     * A later snapshot can replace the cleared one during the comparison. Another comparison could end the same way.
+     */
     private long openUntilNanos = Long.MIN_VALUE;
 
     private boolean waits;
 
-    void hold(Effects.ReadChunk chunk) { held.put(chunk.peer(), chunk); }
+    void hold(Effects.ReadChunk chunk) {
+        held.put(chunk.peer(), chunk);
+    }
 
-    boolean isEmpty() { return held.isEmpty(); }
+    boolean isEmpty() {
+        return held.isEmpty();
+    }
 
     void run(Turn turn, Comparisons comparisons) {
         RaftStatus status = turn.raft().status();
-        held.values().removeIf(chunk -> !status.leads() || chunk.term() != status.term() || !turn.members().isMember(chunk.peer()));
-        if (held.isEmpty() || comparisons.suspectsSelf()) { return; }
+        held.values()
+                .removeIf(chunk -> !status.leads()
+                        || chunk.term() != status.term()
+                        || !turn.members().isMember(chunk.peer()));
+        if (held.isEmpty() || comparisons.suspectsSelf()) {
+            return;
+        }
         boolean open = turn.nowNanos() < openUntilNanos || !canCompare(turn);
         for (Effects.ReadChunk chunk : List.copyOf(held.values())) {
             if (open || chunk.snapshot().index() <= clearedIndex) {
@@ -48,6 +62,6 @@ final class SnapshotGate {
     /** Without another member and a majority for the mark, waiting would only delay the recovery of the group. */
     private static boolean canCompare(Turn turn) {
         return turn.peers().stream().anyMatch(peer -> !turn.isAbsent(peer) && !turn.isTooOld(peer))
-            && Quorum.isMajority(turn.members(), voter -> !turn.isAbsent(voter));
+                && Quorum.isMajority(turn.members(), voter -> !turn.isAbsent(voter));
     }
 }

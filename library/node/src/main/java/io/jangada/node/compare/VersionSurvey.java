@@ -1,19 +1,20 @@
 package io.jangada.node.compare;
 
+import io.jangada.core.message.StateNotice;
+import io.jangada.core.message.StateNotice.Kind;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.request.RequestFuture;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.jangada.core.model.NodeId;
-import io.jangada.node.request.RequestFuture;
 import java.util.Set;
-import io.jangada.core.message.StateNotice;
 import java.util.TreeSet;
-import io.jangada.core.message.StateNotice.Kind;
-import io.jangada.api.spi.Clock;
 
-
-/** Asks the members for the versions of their state machines. Only an answer to a question after the call counts, because a member can restart with older code. Only for the thread of the loop. */
+/**
+ * Asks the members for the versions of their state machines. Only an answer to a question after the call counts,
+ * because a member can restart with older code. Only for the thread of the loop.
+ */
 final class VersionSurvey {
     private record Call(long number, long deadlineNanos, RequestFuture<Integer> future) {}
 
@@ -49,7 +50,8 @@ final class VersionSurvey {
         }
         // The latest change of the members may still be undone.
         Set<NodeId> peers = new TreeSet<>(turn.peers());
-        peers.addAll(Turn.withState(turn.raft().membershipAt(turn.raft().status().commitIndex()).membership()));
+        peers.addAll(Turn.withState(
+                turn.raft().membershipAt(turn.raft().status().commitIndex()).membership()));
         peers.remove(turn.self());
         calls.removeIf(call -> ends(call, peers, turn));
         if (!calls.isEmpty() && turn.nowNanos() >= askAtNanos) {

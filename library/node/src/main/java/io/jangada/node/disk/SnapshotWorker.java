@@ -1,6 +1,5 @@
 package io.jangada.node.disk;
 
-import io.jangada.node.compare.LocalDigests;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.NodeEvent;
@@ -13,6 +12,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
+import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
@@ -49,7 +49,7 @@ public final class SnapshotWorker extends SignalledWorker {
             List<RequestFuture<SnapshotMeta>> requests) {}
 
     public final LocalDigests digests;
-private final SnapshotStore store;
+    private final SnapshotStore store;
     private final Inbox<?> inbox;
     private final Observers observers;
     private final Meters meters;
@@ -60,9 +60,11 @@ private final SnapshotStore store;
     private volatile boolean abandoned;
     private volatile Runnable finished = () -> {};
 
-    public SnapshotWorker(SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters, LocalDigests digests) { super("snapshot");
-this.digests = digests;
-digests.onWork(this::wake);
+    public SnapshotWorker(
+            SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters, LocalDigests digests) {
+        super("snapshot");
+        this.digests = digests;
+        digests.onWork(this::wake);
         this.store = store;
         this.inbox = inbox;
         this.observers = observers;
@@ -135,7 +137,7 @@ digests.onWork(this::wake);
             finished.run();
         }
         digests.compute(() -> abandoned);
-return Long.MAX_VALUE;
+        return Long.MAX_VALUE;
     }
 
     private static void fail(Job job, RaftException why) {
@@ -153,7 +155,7 @@ return Long.MAX_VALUE;
     /** Fails a job that was not begun and closes its state. Called after the worker's thread has ended. */
     public void failAll(Supplier<RaftException> why) {
         digests.compute(() -> true);
-Job left = job.getAndSet(null);
+        Job left = job.getAndSet(null);
         if (left != null) {
             fail(left, why.get());
             try {

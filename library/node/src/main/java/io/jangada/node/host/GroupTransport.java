@@ -1,6 +1,5 @@
 package io.jangada.node.host;
 
-import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.ForwardingReceiver;
@@ -17,6 +16,7 @@ import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
@@ -48,9 +48,11 @@ public final class GroupTransport implements Transport {
         this.leadership = new GroupLeadership(id, this, heartbeats, contacts);
     }
 
-    public ComparisonBudget budget() { return groups.budget; }
+    public ComparisonBudget budget() {
+        return groups.budget;
+    }
 
-public HostMemory memory() {
+    public HostMemory memory() {
         return groups.memory();
     }
 

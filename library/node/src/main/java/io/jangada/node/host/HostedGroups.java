@@ -1,10 +1,10 @@
 package io.jangada.node.host;
 
-import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.disk.SharedJournal;
 import io.jangada.node.memory.HostMemory;
 import io.jangada.node.thread.SignalledWorker;
@@ -27,7 +27,7 @@ public final class HostedGroups extends SignalledWorker {
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
     final ComparisonBudget budget = new ComparisonBudget();
-private final HostMemory memory = new HostMemory();
+    private final HostMemory memory = new HostMemory();
     private final SharedJournal journal;
     private final LoopLag loopLag;
     private long nextNanos;

@@ -32,9 +32,11 @@ public final class CurrentConfig {
         this.listener = listener;
     }
 
-    public NodeConfig current() { return config; }
+    public NodeConfig current() {
+        return config;
+    }
 
-public RaftConfig raft() {
+    public RaftConfig raft() {
         return config.raft();
     }
 

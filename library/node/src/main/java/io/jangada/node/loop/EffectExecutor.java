@@ -1,6 +1,5 @@
 package io.jangada.node.loop;
 
-import io.jangada.node.compare.ReplicaChecks;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.GroupId;
@@ -18,6 +17,7 @@ import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.bootstrap.InstanceReport;
+import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.observe.Meters;
@@ -40,7 +40,7 @@ public final class EffectExecutor<R> {
     private static final long MAX_QUEUED_ENTRIES = 10_000;
 
     final ReplicaChecks checks;
-private final GroupId group;
+    private final GroupId group;
     private final Raft raft;
     private final Transport transport;
     private final Journal journal;
@@ -70,8 +70,9 @@ private final GroupId group;
             BackgroundWorker background,
             OpenRequests<R> requests,
             Meters meters,
-            Limits limits, ReplicaChecks checks) {
-this.checks = checks;
+            Limits limits,
+            ReplicaChecks checks) {
+        this.checks = checks;
         this.group = group;
         this.raft = raft;
         this.transport = transport;
@@ -170,7 +171,9 @@ this.checks = checks;
             background.readForRepair(read);
         }
         for (var chunk : effects.readChunks()) {
-            if (!checks.holds(chunk)) { background.readChunk(chunk); }
+            if (!checks.holds(chunk)) {
+                background.readChunk(chunk);
+            }
         }
         for (var chunk : effects.stageChunks()) {
             background.stageChunk(chunk, applier.isWitness());
@@ -194,11 +197,11 @@ this.checks = checks;
     }
 
     /** Runs the comparisons. Returns the time of the next call. */
-long runChecks(NodeLoop<R> loop, long nowNanos) {
- return loop.failure() == null ? checks.run(new CheckActions(loop, this, background), nowNanos) : Long.MAX_VALUE;
-}
+    long runChecks(NodeLoop<R> loop, long nowNanos) {
+        return loop.failure() == null ? checks.run(new CheckActions(loop, this, background), nowNanos) : Long.MAX_VALUE;
+    }
 
-/** Passes the members to the transport. */
+    /** Passes the members to the transport. */
     public void connectToMembers() {
         Membership members = raft.knownMembership();
         identityIsUncommitted =

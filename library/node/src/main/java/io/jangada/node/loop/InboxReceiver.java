@@ -1,27 +1,32 @@
 package io.jangada.node.loop;
 
-import io.jangada.node.compare.ReplicaChecks;
-import io.jangada.core.message.StateNotice;
 import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
+import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.request.Inbox;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Passes the calls of the transport to the inbox of a node, and decodes the base forms of extension messages. */
 @ReadsExtensions
-public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey, ReplicaChecks checks) implements MessageReceiver {
+public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey, ReplicaChecks checks)
+        implements MessageReceiver {
     @Override
     public void receive(Message message) {
         exit.heard(message.from());
         Message decoded = ExtensionCodec.decode(message);
-if (ReplicaMessage.unwrap(decoded) instanceof StateNotice notice) { checks.receive(notice); } else { inbox.receive(decoded); }
+        if (ReplicaMessage.unwrap(decoded) instanceof StateNotice notice) {
+            checks.receive(notice);
+        } else {
+            inbox.receive(decoded);
+        }
     }
 
     @Override

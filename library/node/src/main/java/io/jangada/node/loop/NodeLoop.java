@@ -479,7 +479,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             request.future.fail(mayTakeEffect ? RestoreSteps.unknown("this node has stopped") : notSubmitted.get());
         }
         submitter.failAll(notSubmitted);
-executor.checks.failAll(notSubmitted);
+        executor.checks.failAll(notSubmitted);
     }
 
     @Override

@@ -1,10 +1,9 @@
 package io.jangada.node.observe;
 
-import org.jspecify.annotations.Nullable;
-import io.jangada.api.StateComparison;
 import io.jangada.api.DiskStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
+import io.jangada.api.StateComparison;
 import io.jangada.core.RaftStatus;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status of a node and its listeners. Thread-safe.
@@ -25,7 +25,7 @@ public final class PublishedStatus {
     private final Supplier<DiskStatus> disk;
     private final Executor callbacks;
     private volatile NodeStatus latest;
-private volatile @Nullable StateComparison divergence;
+    private volatile @Nullable StateComparison divergence;
 
     /** The part of the status that each step changes. */
     private volatile RaftStatus raft;
@@ -53,13 +53,16 @@ private volatile @Nullable StateComparison divergence;
                 measured,
                 status.removed(),
                 status.rejectedBy(),
-                status.waitingFor(), divergence);
+                status.waitingFor(),
+                divergence);
     }
 
     /** Sets the divergence, which the next {@link #update} reports. */
-public void setDivergence(@Nullable StateComparison value) { divergence = value; }
+    public void setDivergence(@Nullable StateComparison value) {
+        divergence = value;
+    }
 
-/** Records a step that concerns no listener. Only for the thread of the loop. */
+    /** Records a step that concerns no listener. Only for the thread of the loop. */
     public void advance(RaftStatus next) {
         raft = next;
     }

@@ -1,9 +1,5 @@
 package io.jangada.node.loop;
 
-import io.jangada.node.thread.CallbackExecutor;
-import io.jangada.node.compare.ComparisonBudget;
-import io.jangada.node.compare.LocalDigests;
-import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.spi.MessageReceiver;
@@ -30,6 +26,9 @@ import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.Stores;
+import io.jangada.node.compare.ComparisonBudget;
+import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.SnapshotWorker;
@@ -39,6 +38,7 @@ import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
+import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,8 +75,9 @@ public final class EffectHarness {
         Observers observers = new Observers(Runnable::run);
         Meters meters = new Meters(ports.clock(), null);
         LocalDigests digests = new LocalDigests(machine, inbox::wake, ports.clock());
-var parts = new ReplicaChecks.Parts(inbox, snapshots, observers, new CallbackExecutor(null), new ComparisonBudget(), ports.clock());
-SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests);
+        var parts = new ReplicaChecks.Parts(
+                inbox, snapshots, observers, new CallbackExecutor(null), new ComparisonBudget(), ports.clock());
+        SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests);
         SnapshotTrigger trigger = new SnapshotTrigger(
                 machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
         journal = new Journal(storage, inbox, meters, () -> 0);
@@ -94,7 +95,8 @@ SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, 
                 background,
                 requests,
                 meters,
-                config.raft().limits(), new ReplicaChecks(raft, () -> config, digests, parts, 1));
+                config.raft().limits(),
+                new ReplicaChecks(raft, () -> config, digests, parts, 1));
     }
 
     private Transport transport() {

@@ -46,7 +46,7 @@ public record Announcement(Set<PeerFeature> features, boolean extensible, Map<Gr
             case REPLICAS -> "replicas";
             case APPLIED_INDEX -> "applied";
             case HISTORIES -> "histories";
-case DIGESTS -> "digests";
+            case DIGESTS -> "digests";
         };
     }
 

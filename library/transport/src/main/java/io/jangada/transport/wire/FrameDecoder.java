@@ -1,6 +1,5 @@
 package io.jangada.transport.wire;
 
-import io.jangada.core.message.StateNotice;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.api.spi.EntryFormatException;
 import io.jangada.core.message.AppendRequest;
@@ -33,6 +32,7 @@ import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.TransferNotice;
 import io.jangada.core.message.VoteRequest;
@@ -200,7 +200,9 @@ public final class FrameDecoder {
             case HOST_HEARTBEAT -> hostHeartbeat(body);
             case MOVED_NOTICE -> movedNotice(body);
             case HISTORY_NOTICE -> historyNotice(body);
-case STATE_NOTICE -> new StateNotice(from, to, StateNotice.Kind.ofCode(body.get()), body.getLong(), body.getInt(), body.getLong());
+            case STATE_NOTICE ->
+                new StateNotice(
+                        from, to, StateNotice.Kind.ofCode(body.get()), body.getLong(), body.getInt(), body.getLong());
         };
     }
 

@@ -1,6 +1,5 @@
 package io.jangada.transport.wire;
 
-import io.jangada.core.message.StateNotice;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
@@ -29,6 +28,7 @@ import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
@@ -142,11 +142,11 @@ public final class FrameEncoder implements MessageHandler {
             putBoolean(table != null);
             putRows(table == null ? Map.of() : table);
         } else if (message instanceof StateNotice notice) {
-target.put((byte) notice.kind().code());
-target.putLong(notice.id());
-target.putInt(notice.format());
-target.putLong(notice.value());
-} else if (message instanceof HistoryNotice notice) {
+            target.put((byte) notice.kind().code());
+            target.putLong(notice.id());
+            target.putInt(notice.format());
+            target.putLong(notice.value());
+        } else if (message instanceof HistoryNotice notice) {
             putBoolean(notice.asks());
             target.put((byte) notice.stage().code());
             target.putLong(notice.latest().index());

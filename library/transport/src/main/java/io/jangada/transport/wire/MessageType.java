@@ -44,7 +44,7 @@ enum MessageType {
     MOVED_NOTICE(30, 4),
     /** Followed by the membership. */
     HISTORY_NOTICE(31, 14),
- STATE_NOTICE(32, 21);
+    STATE_NOTICE(32, 21);
 
     static final int GROUP_ROW_BYTES = 33;
 

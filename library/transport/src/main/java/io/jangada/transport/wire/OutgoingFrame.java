@@ -1,6 +1,5 @@
 package io.jangada.transport.wire;
 
-import io.jangada.core.message.StateNotice;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.core.message.AppendRequest;
@@ -34,6 +33,7 @@ import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.TransferNotice;
 import io.jangada.core.message.VoteRequest;
@@ -159,8 +159,8 @@ public final class OutgoingFrame implements MessageHandler {
         } else if (extension instanceof ReplicaNotice) {
             is(MessageType.REPLICA_NOTICE, 0);
         } else if (extension instanceof StateNotice) {
- is(MessageType.STATE_NOTICE, 0);
-} else if (extension instanceof TransferNotice) {
+            is(MessageType.STATE_NOTICE, 0);
+        } else if (extension instanceof TransferNotice) {
             is(MessageType.TRANSFER_NOTICE, 0);
         } else if (extension instanceof HistoryNotice notice) {
             membership = MembershipCodec.encode(notice.latest().membership());

@@ -1,10 +1,10 @@
 package io.jangada.server.cluster;
 
-import io.jangada.core.quorum.Quorum;
 import io.jangada.api.RaftNode;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.quorum.Quorum;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.StateMark;
@@ -20,8 +20,6 @@ import io.jangada.kv.model.StateReportRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

@@ -122,8 +122,8 @@ public enum Deed {
     STOPPED_BY_FULL_DISK,
     /** A leader has transferred its leadership before it was closed. */
     TRANSFER_BEFORE_CLOSE,
-/** Several members have had equal digests in a requested comparison. */
-STATES_COMPARED,
-/** All members have reported the versions of their state machines. */
-VERSION_CONFIRMED
+    /** Several members have had equal digests in a requested comparison. */
+    STATES_COMPARED,
+    /** All members have reported the versions of their state machines. */
+    VERSION_CONFIRMED
 }

@@ -1,74 +1,79 @@
 package io.jangada.testkit.sim;
 
-import java.util.ArrayList;
-import java.io.ByteArrayOutputStream;
-import java.lang.reflect.InvocationTargetException;
-import java.util.List;
-import io.jangada.core.model.NodeId;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.jangada.api.Observation;
-import java.util.Optional;
-import java.util.Random;
-import io.jangada.testkit.sim.state.SimStateMachine;
-import io.jangada.testkit.sim.world.SimWorld;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.jangada.core.model.NodeId;
+import io.jangada.testkit.sim.state.SimStateMachine;
+import io.jangada.testkit.sim.world.SimWorld;
+import java.io.ByteArrayOutputStream;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 /** Simulates groups in which the state machine of one member uses random numbers. */
 class PlantedDivergenceTest {
- private interface IndexMachine extends StateMachine<Long> {}
+    private interface IndexMachine extends StateMachine<Long> {}
 
- @Test
- void theComparisonNamesTheMemberThatIsNotDeterministic() {
-  int decided = 0;
-  for (long seed = 1; seed <= Long.getLong("sim.count", 40); seed++) {
-   SimWorld world = SimWorld.of(seed, FaultPlan.of(seed), false);
-   List<NodeId> members = world.roster().initial().voters();
-   NodeId planted = members.get((int) (seed % members.size()));
-   if (SimStateMachine.isCompared(world) && members.size() > 1) {
-    for (StateComparison alarm : alarms(seed, planted)) {
-     assertThat(alarm.suspects()).as("seed %d", seed).contains(planted);
-     assertThat(alarm.suspects().size() == 1).as("seed %d: %s", seed, alarm).isEqualTo(alarm.decided());
-     decided += alarm.decided() ? 1 : 0;
+    @Test
+    void theComparisonNamesTheMemberThatIsNotDeterministic() {
+        int decided = 0;
+        for (long seed = 1; seed <= Long.getLong("sim.count", 40); seed++) {
+            SimWorld world = SimWorld.of(seed, FaultPlan.of(seed), false);
+            List<NodeId> members = world.roster().initial().voters();
+            NodeId planted = members.get((int) (seed % members.size()));
+            if (SimStateMachine.isCompared(world) && members.size() > 1) {
+                for (StateComparison alarm : alarms(seed, planted)) {
+                    assertThat(alarm.suspects()).as("seed %d", seed).contains(planted);
+                    assertThat(alarm.suspects().size() == 1)
+                            .as("seed %d: %s", seed, alarm)
+                            .isEqualTo(alarm.decided());
+                    decided += alarm.decided() ? 1 : 0;
+                }
+            }
+        }
+        System.out.println("alarms that name only the planted member: " + decided);
+        assertThat(decided).isGreaterThan(2);
     }
-   }
-  }
-  System.out.println("alarms that name only the planted member: " + decided);
-  assertThat(decided).isGreaterThan(2);
- }
 
- private static List<StateComparison> alarms(long seed, NodeId planted) {
-  List<StateComparison> alarms = new ArrayList<>();
-  SimReport report = Simulation.run(seed, machine -> {
-   SimProcess process = LocalNodeProcess.start(machine.config().self().equals(planted) ? machine.withStateMachine(withDice(machine)) : machine);
-   Observation unused = process.node().observe(StateComparison.class, alarms::add);
-   return process;
-  });
-  assertThat(report.ok()).as("seed %d: %s", seed, report.violation()).isEqualTo(alarms.isEmpty());
-  return alarms;
- }
+    private static List<StateComparison> alarms(long seed, NodeId planted) {
+        List<StateComparison> alarms = new ArrayList<>();
+        SimReport report = Simulation.run(seed, machine -> {
+            SimProcess process = LocalNodeProcess.start(
+                    machine.config().self().equals(planted) ? machine.withStateMachine(withDice(machine)) : machine);
+            Observation unused = process.node().observe(StateComparison.class, alarms::add);
+            return process;
+        });
+        assertThat(report.ok()).as("seed %d: %s", seed, report.violation()).isEqualTo(alarms.isEmpty());
+        return alarms;
+    }
 
- /** Returns a state machine that adds a byte to its state for some commands, at random. */
- private static StateMachine<Long> withDice(Machine machine) {
-  Random dice = new Random(machine.seed());
-  ByteArrayOutputStream extra = new ByteArrayOutputStream();
-  return (IndexMachine) Proxy.newProxyInstance(IndexMachine.class.getClassLoader(), new Class<?>[] {IndexMachine.class}, (self, method, arguments) -> {
-   if (method.getName().equals("stateForDigest")) {
-    ByteArrayOutputStream state = new ByteArrayOutputStream();
-    machine.stateMachine().stateForDigest().orElseThrow().writeTo(state);
-    extra.writeTo(state);
-    return Optional.of(StateSnapshot.of(state.toByteArray()));
-   } else if (method.getName().equals("apply") && dice.nextInt(20) == 0) {
-    extra.write(1);
-   }
-   try {
-    return method.invoke(machine.stateMachine(), arguments);
-   } catch (InvocationTargetException e) {
-    throw e.getTargetException();
-   }
-  });
- }
+    /** Returns a state machine that adds a byte to its state for some commands, at random. */
+    private static StateMachine<Long> withDice(Machine machine) {
+        Random dice = new Random(machine.seed());
+        ByteArrayOutputStream extra = new ByteArrayOutputStream();
+        return (IndexMachine) Proxy.newProxyInstance(
+                IndexMachine.class.getClassLoader(), new Class<?>[] {IndexMachine.class}, (self, method, arguments) -> {
+                    if (method.getName().equals("stateForDigest")) {
+                        ByteArrayOutputStream state = new ByteArrayOutputStream();
+                        machine.stateMachine().stateForDigest().orElseThrow().writeTo(state);
+                        extra.writeTo(state);
+                        return Optional.of(StateSnapshot.of(state.toByteArray()));
+                    } else if (method.getName().equals("apply") && dice.nextInt(20) == 0) {
+                        extra.write(1);
+                    }
+                    try {
+                        return method.invoke(machine.stateMachine(), arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                });
+    }
 }

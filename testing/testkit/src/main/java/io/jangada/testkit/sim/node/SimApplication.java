@@ -1,6 +1,5 @@
 package io.jangada.testkit.sim.node;
 
-import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.model.NodeId;
@@ -10,6 +9,7 @@ import io.jangada.testkit.sim.FaultPlan;
 import io.jangada.testkit.sim.Machine;
 import io.jangada.testkit.sim.SimProcess;
 import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.testkit.sim.state.TimerState;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ public final class SimApplication {
         SimProcess real = factory.start(machine.withClock(new ObservedClock(machine.clock())));
         ObservedProcess process = new ObservedProcess(world, host, machine, real);
         SimComparisons.watch(process);
-ObservedProcess previous = processes.put(id, process);
+        ObservedProcess previous = processes.put(id, process);
         if (previous != null) {
             previous.restartReads().check(process);
         }
@@ -129,9 +129,9 @@ ObservedProcess previous = processes.put(id, process);
     void start() {
         repeat(Activity.RECONFIGURATION, 2, maintenance::reconfigure);
         repeat(Activity.EXPORTS, 8, maintenance::export);
-SimComparisons comparisons = new SimComparisons(world, processes);
-repeat(SimStateMachine.isCompared(world), 2, comparisons::compare);
-repeat(SimStateMachine.isCompared(world), 3, comparisons::askVersion);
+        SimComparisons comparisons = new SimComparisons(world, processes);
+        repeat(SimStateMachine.isCompared(world), 2, comparisons::compare);
+        repeat(SimStateMachine.isCompared(world), 3, comparisons::askVersion);
         repeat(Activity.RESTORES, 8, restores::save);
         repeat(
                 Activity.RESTORES,
@@ -144,10 +144,10 @@ repeat(SimStateMachine.isCompared(world), 3, comparisons::askVersion);
     /** Runs an action at a random node, on average once in this number of election timeouts. */
     private void repeat(Activity activity, long timeouts, Consumer<ObservedProcess> action) {
         repeat(world.plan().has(activity), timeouts, action);
-}
+    }
 
-private void repeat(boolean planned, long timeouts, Consumer<ObservedProcess> action) {
-if (planned) {
+    private void repeat(boolean planned, long timeouts, Consumer<ObservedProcess> action) {
+        if (planned) {
             long meanNanos = timeouts * world.plan().timing().electionTimeoutMaxNanos();
             world.scheduler().after(1 + chance.exponential(meanNanos), () -> {
                 if (!stopped) {

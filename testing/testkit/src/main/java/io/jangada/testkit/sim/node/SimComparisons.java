@@ -1,59 +1,63 @@
 package io.jangada.testkit.sim.node;
 
-import java.util.concurrent.CompletableFuture;
+import io.jangada.api.Observation;
+import io.jangada.api.StateComparison;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.testkit.sim.Deed;
+import io.jangada.testkit.sim.world.Plans;
+import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import io.jangada.core.model.Membership;
-import io.jangada.core.model.NodeId;
-import io.jangada.api.Observation;
-import io.jangada.testkit.sim.world.Plans;
-import io.jangada.testkit.sim.world.SimWorld;
-import io.jangada.api.StateComparison;
+import java.util.concurrent.CompletableFuture;
 
 /** The calls that compare the digests and the versions of the members. */
 record SimComparisons(SimWorld world, Map<NodeId, ObservedProcess> processes) {
- /** The simulated state machine is deterministic, so each alarm is a violation. */
- static void watch(ObservedProcess process) {
-  try {
-   Observation unused = process.node().observe(StateComparison.class, alarm -> process.report("Divergence", "finds that " + alarm));
-  } catch (UnsupportedOperationException e) {
-   process.trace("unsupported");
-  }
- }
+    /** The simulated state machine is deterministic, so each alarm is a violation. */
+    static void watch(ObservedProcess process) {
+        try {
+            Observation unused = process.node()
+                    .observe(StateComparison.class, alarm -> process.report("Divergence", "finds that " + alarm));
+        } catch (UnsupportedOperationException e) {
+            process.trace("unsupported");
+        }
+    }
 
- void compare(ObservedProcess process) {
-  Duration timeout = Plans.requestTimeout(world.plan().timing()).multipliedBy(2);
-  long applied = process.node().status().appliedIndex();
-  CompletableFuture<StateComparison> compared = process.client().compareStates(timeout);
-  process.expectEnd("compareStates", compared, timeout);
-  process.then(compared, (result, failure) -> {
-   if (result != null && result.index() <= applied) {
-    process.report("CallResults", "had applied entry " + applied + ", and reports that " + result);
-   } else if (result != null && result.equal().size() > 1) {
-    world.stats().deed(Deed.STATES_COMPARED);
-   }
-  });
- }
+    void compare(ObservedProcess process) {
+        Duration timeout = Plans.requestTimeout(world.plan().timing()).multipliedBy(2);
+        long applied = process.node().status().appliedIndex();
+        CompletableFuture<StateComparison> compared = process.client().compareStates(timeout);
+        process.expectEnd("compareStates", compared, timeout);
+        process.then(compared, (result, failure) -> {
+            if (result != null && result.index() <= applied) {
+                process.report("CallResults", "had applied entry " + applied + ", and reports that " + result);
+            } else if (result != null && result.equal().size() > 1) {
+                world.stats().deed(Deed.STATES_COMPARED);
+            }
+        });
+    }
 
- /** No member may count with a higher version than it had during the whole call. A stopped one has version 0. */
- void askVersion(ObservedProcess process) {
-  Membership members = world.checks().currentMembership();
-  Map<ObservedProcess, Integer> versions = new LinkedHashMap<>();
-  processes.values().stream().filter(each -> members.isMember(each.id()) && !members.infoOf(each.id()).isWitness())
-    .forEach(each -> versions.put(each, each.isAlive() ? each.state().stateMachineVersion() : 0));
-  CompletableFuture<Integer> asked = process.client().lowestStateMachineVersion();
-  process.expectEnd("lowestStateMachineVersion", asked, null);
-  process.then(asked, (lowest, failure) -> {
-   if (lowest != null && lowest > 0 && members.equals(world.checks().currentMembership())) {
-    world.stats().deed(Deed.VERSION_CONFIRMED);
-    versions.forEach((member, version) -> {
-     if (version < lowest && processes.containsValue(member)) {
-      process.report("Versions", "reports " + lowest + ", but " + member.id() + " has " + version);
-     }
-    });
-   }
-  });
- }
+    /** No member may count with a higher version than it had during the whole call. A stopped one has version 0. */
+    void askVersion(ObservedProcess process) {
+        Membership members = world.checks().currentMembership();
+        Map<ObservedProcess, Integer> versions = new LinkedHashMap<>();
+        processes.values().stream()
+                .filter(each -> members.isMember(each.id())
+                        && !members.infoOf(each.id()).isWitness())
+                .forEach(
+                        each -> versions.put(each, each.isAlive() ? each.state().stateMachineVersion() : 0));
+        CompletableFuture<Integer> asked = process.client().lowestStateMachineVersion();
+        process.expectEnd("lowestStateMachineVersion", asked, null);
+        process.then(asked, (lowest, failure) -> {
+            if (lowest != null && lowest > 0 && members.equals(world.checks().currentMembership())) {
+                world.stats().deed(Deed.VERSION_CONFIRMED);
+                versions.forEach((member, version) -> {
+                    if (version < lowest && processes.containsValue(member)) {
+                        process.report("Versions", "reports " + lowest + ", but " + member.id() + " has " + version);
+                    }
+                });
+            }
+        });
+    }
 }

@@ -1,6 +1,5 @@
 package io.jangada.testkit.sim.state;
 
-import java.nio.charset.StandardCharsets;
 import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
@@ -22,6 +21,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -61,7 +61,7 @@ public sealed class SimStateMachine implements StateMachine<Long> {
     private long digest;
     private long lastIndex;
     private boolean failsRestores;
-private int version = 1;
+    private int version = 1;
 
     /** Creates a state machine with empty storage. */
     public SimStateMachine(NodeId node, SimWorld world) {
@@ -81,9 +81,11 @@ private int version = 1;
 
     /** Returns the state machine for the next process of this node. It shares only the storage with this one. */
     public SimStateMachine restarted() {
-        SimStateMachine next = world.plan().has(Activity.BATCHING_STATE) ? new Batching(node, world, store) : new SimStateMachine(node, world, store);
-next.version = version % 5 + 1;
-return next;
+        SimStateMachine next = world.plan().has(Activity.BATCHING_STATE)
+                ? new Batching(node, world, store)
+                : new SimStateMachine(node, world, store);
+        next.version = version % 5 + 1;
+        return next;
     }
 
     /** Makes each restore of this object fail. */
@@ -190,22 +192,30 @@ return next;
     }
 
     /** Returns whether the state machines of this simulation supply digests. */
-public static boolean isCompared(SimWorld world) { return world.chance().fork("comparisons").chance(0.5); }
+    public static boolean isCompared(SimWorld world) {
+        return world.chance().fork("comparisons").chance(0.5);
+    }
 
-@Override
-public Optional<StateSnapshot> stateForDigest() {
- String state = digestFormat() + " " + digest + " " + registers;
- return isCompared(world) ? Optional.of(StateSnapshot.of(state.getBytes(StandardCharsets.UTF_8))) : Optional.empty();
-}
+    @Override
+    public Optional<StateSnapshot> stateForDigest() {
+        String state = digestFormat() + " " + digest + " " + registers;
+        return isCompared(world)
+                ? Optional.of(StateSnapshot.of(state.getBytes(StandardCharsets.UTF_8)))
+                : Optional.empty();
+    }
 
-/** Each restart is an upgrade or a downgrade, and the highest version has another digest. */
-@Override
-public int stateMachineVersion() { return version; }
+    /** Each restart is an upgrade or a downgrade, and the highest version has another digest. */
+    @Override
+    public int stateMachineVersion() {
+        return version;
+    }
 
-@Override
-public int digestFormat() { return version / 5; }
+    @Override
+    public int digestFormat() {
+        return version / 5;
+    }
 
-/** A snapshot that has one stream or two files. The second file never changes. */
+    /** A snapshot that has one stream or two files. The second file never changes. */
     private static final class Held implements StateSnapshot {
         private final byte[] bytes;
         private final int ballastBytes;
