@@ -123,6 +123,7 @@ record AdminActions(
         return switch (request.action()) {
             case STATUS -> report(group);
             case MEMBERS -> members(node(group));
+            case COMPARE -> environment.await(node(group).compareStates(LONG_CALL));
             case CHANGE ->
                 environment.await(node(group)
                         .changeMembership(
@@ -135,7 +136,7 @@ record AdminActions(
             case DRAIN -> drain();
             case RESUME -> resume();
             case SNAPSHOT -> snapshot(node(group));
-            case DOWNLOAD -> node(group).exportSnapshot(snapshot(node(group)));
+            case DOWNLOAD -> node(group).exportSnapshot(snapshot(compared(node(group))));
             case CHECK_CREATE -> checkCreate(group, request.number());
             case CREATE -> create(request, connection);
             case JOIN -> join(group);
@@ -199,7 +200,8 @@ record AdminActions(
                 status.appliedIndex(),
                 Math.max(0, raft.commitIndex() - status.appliedIndex()),
                 node.newestSnapshot().map(SnapshotMeta::sizeBytes).orElse(0L),
-                raft.lastIndex() + 1 - raft.firstIndex());
+                raft.lastIndex() + 1 - raft.firstIndex(),
+                status.isSuspect(raft.self()) ? status.divergence() : null);
     }
 
     private static String role(NodeStatus status) {
@@ -242,6 +244,12 @@ record AdminActions(
             host.resume();
         }
         return DONE;
+    }
+
+    /** A suspect exports nothing. A comparison that cannot run, as on a full disk, must not prevent a backup. */
+    private RaftNode<?> compared(RaftNode<?> node) {
+        environment.await(node.compareStates(LONG_CALL).handle((result, failure) -> DONE));
+        return node;
     }
 
     private SnapshotMeta snapshot(RaftNode<?> node) {

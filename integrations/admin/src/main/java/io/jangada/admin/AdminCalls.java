@@ -79,6 +79,7 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsCredentials credent
     private static Duration patience(Request request) {
         return switch (request.action()) {
             case SNAPSHOT, DOWNLOAD, CREATE, DELETE, DRAIN -> AdminActions.LONG_CALL;
+            case COMPARE -> AdminActions.LONG_CALL;
             default -> AdminWire.PATIENCE;
         };
     }

@@ -48,6 +48,7 @@ final class AdminWire {
     enum Action {
         STATUS,
         MEMBERS,
+        COMPARE,
         CHANGE,
         TRANSFER,
         DRAIN,

@@ -7,6 +7,7 @@ import io.jangada.admin.AdminWire.Guard;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.admin.AdminWire.Step;
 import io.jangada.api.GroupId;
+import io.jangada.api.StateComparison;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipAt;
@@ -126,6 +127,25 @@ public final class GroupAdmin {
      */
     public MembershipAt changeMembership(GroupId group, MembershipChange change) {
         return new MemberChange(environment, () -> survey(group), change).run(timeout);
+    }
+
+    /** Compares the states of the members now. See {@link io.jangada.api.RaftNode#compareStates}. */
+    public StateComparison compare(GroupId group) {
+        return environment.repeat(
+                BRIEFLY,
+                () -> survey(group).askGroup(Request.of(Action.COMPARE, group)).as(StateComparison.class));
+    }
+
+    /**
+     * Deletes the replica on a host, and rebuilds it from the others. The member is a learner meanwhile, and stays one
+     * if the call is interrupted.
+     *
+     * @param voter whether the member votes afterwards
+     * @param trustOthers whether to continue although no comparison confirms the other replicas
+     */
+    public void rebuild(GroupId group, NodeId host, boolean voter, boolean trustOthers) {
+        new ReplicaRebuild(environment, () -> survey(group), requireNonNull(host, "host"))
+                .run(voter, trustOthers, timeout);
     }
 
     /** Transfers the leadership to a voter, or to any with {@link NodeId#NONE}. Returns the new leader. */

@@ -83,7 +83,8 @@ record GroupSurvey(
                 each.appliedIndex(),
                 committed.getOrDefault(each.group(), 0L) - each.appliedIndex(),
                 each.snapshotBytes(),
-                each.logEntries());
+                each.logEntries(),
+                each.divergence());
         return hosts.values().stream()
                 .map(host -> copy(
                         host,

@@ -2,6 +2,7 @@ package io.jangada.admin;
 
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
+import io.jangada.api.StateComparison;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
@@ -33,6 +34,7 @@ public record HostReport(
      * @param lag the committed entries that it has not applied, by the highest commit index that any replica reports
      * @param snapshotBytes the size of its newest snapshot
      * @param logEntries the number of entries in its log
+     * @param divergence the comparison that names this replica as a suspect; otherwise null
      */
     public record Replica(
             GroupId group,
@@ -43,7 +45,22 @@ public record HostReport(
             long appliedIndex,
             long lag,
             long snapshotBytes,
-            long logEntries) {}
+            long logEntries,
+            @Nullable StateComparison divergence) {
+        /** Creates the report of a replica that is no suspect. */
+        public Replica(
+                GroupId group,
+                String role,
+                NodeId leader,
+                long term,
+                MembershipAt members,
+                long appliedIndex,
+                long lag,
+                long snapshotBytes,
+                long logEntries) {
+            this(group, role, leader, term, members, appliedIndex, lag, snapshotBytes, logEntries, null);
+        }
+    }
 
     /** Returns the replica of a group on this host. */
     public Optional<Replica> replica(GroupId group) {

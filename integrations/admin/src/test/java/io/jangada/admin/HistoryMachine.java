@@ -59,4 +59,9 @@ record HistoryMachine(Store store, boolean durable) implements StateMachine<Stri
         }
         store.set(history, index, term);
     }
+
+    @Override
+    public Optional<StateSnapshot> stateForDigest() {
+        return snapshot();
+    }
 }

@@ -3,7 +3,10 @@ package io.jangada.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.DiskStatus;
+import io.jangada.api.GroupId;
+import io.jangada.api.HostStatus;
 import io.jangada.api.NodeStatus;
+import io.jangada.api.StateComparison;
 import io.jangada.api.StorageSpace;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Damage;
@@ -15,6 +18,7 @@ import io.jangada.core.model.RoleName;
 import io.jangada.core.model.SpaceLevel;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NodeHealthTest {
@@ -57,5 +61,21 @@ class NodeHealthTest {
         assertThat(health(running, DiskStatus.WELL, true)).contains("OUT_OF_SERVICE", "removed");
         assertThat(health(NodeStatus.Health.CLOSED, DiskStatus.WELL, false)).contains("OUT_OF_SERVICE", "closed");
         assertThat(health(NodeStatus.Health.FAILED, DiskStatus.WELL, false)).contains("DOWN", "fsync");
+    }
+
+    @Test
+    void aSuspectAndItsHostAreDownAndNameTheMembers() {
+        var found =
+                new StateComparison(9, List.of(NodeId.of(1)), List.of(NodeId.of(1), NodeId.of(2)), false, List.of());
+        var node = new NodeStatus(
+                NodeStatus.Health.RUNNING, FOLLOWER, 9, null, DiskStatus.WELL, false, NodeId.NONE, null, found);
+        var host = new HostStatus(
+                new HostStatus.Groups(2, 1, 0, 0, 0),
+                new HostStatus.Memory(0, 0, 0, 0),
+                new HostStatus.Traffic(0, 0, 0),
+                new HostStatus.Log(0, 0, 0),
+                Map.of(new GroupId(7), found));
+        assertThat(NodeHealth.of(node).toString()).contains("DOWN", "[1, 2]");
+        assertThat(NodeHealth.of(host, 2).toString()).contains("DOWN", "group 7", "[1, 2]");
     }
 }

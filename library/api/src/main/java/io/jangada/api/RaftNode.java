@@ -243,6 +243,8 @@ public interface RaftNode<R> extends AutoCloseable {
      * acknowledged before this call. Commands continue meanwhile. A member that is silent for the request timeout is
      * missing in the result.
      *
+     * <p>All members are missing if this node supplies no digests, or if the leader runs a release before 0.5.0.
+     *
      * @param timeout the time until the future fails. Each member reads its whole state
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */

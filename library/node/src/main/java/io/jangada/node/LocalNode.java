@@ -134,13 +134,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
                 .orElseGet(() -> raft.membershipAt(raft.status().commitIndex()));
 
         LocalDigests digests = new LocalDigests(stateMachine, inbox::wake, clock);
-        var shared = new ReplicaChecks.Parts(
-                inbox,
-                ports.snapshots(),
-                observers,
-                callbacks,
-                host == null ? new ComparisonBudget() : host.budget(),
-                clock);
+        ComparisonBudget budget = host == null ? new ComparisonBudget() : host.budget();
+        var shared = new ReplicaChecks.Parts(inbox, ports.snapshots(), observers, callbacks, budget, clock);
         this.checks = new ReplicaChecks(raft, config::current, digests, shared, seed);
         SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
         SnapshotTrigger trigger =
@@ -152,17 +147,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
         background.onSnapshotUnreadable(this::replaceSnapshot);
 
         OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);
-        EffectExecutor<R> executor = new EffectExecutor<>(
-                initial.group(),
-                raft,
-                transport,
-                journal,
-                applier,
-                background,
-                requests,
-                meters,
-                initial.raft().limits(),
-                checks);
+        EffectExecutor<R> executor =
+                new EffectExecutor<>(initial, raft, transport, journal, applier, background, requests, meters, checks);
         LoopReports reports = new LoopReports(initial, observers, meters);
         LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, transport, meters);
         LoopTimers timers =

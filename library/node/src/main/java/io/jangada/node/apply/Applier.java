@@ -365,13 +365,14 @@ public final class Applier<R> extends SignalledWorker {
         }
         requests.deliverResults();
         if (!restorer.isTentative()) {
+            digests.probe(calls);
             requests.runReads(appliedIndex);
         }
         if (restoring) {
             trigger.failAll(() -> new SnapshotFailedException("the group restores a backup; retry after it", null));
             return;
         }
-        digests.probe(calls);
+
         calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
         try {
             trigger.batchEnded(appliedIndex, ports.clock());

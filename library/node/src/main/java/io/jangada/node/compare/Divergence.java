@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ final class Divergence {
     private final NodeId self;
 
     /** The members whose latest digest differed from that of this node. */
-    private final SortedSet<NodeId> different = new TreeSet<>();
+    private final Set<NodeId> different = new TreeSet<>();
 
     private @Nullable StateComparison current;
 
@@ -81,7 +80,7 @@ final class Divergence {
     }
 
     private void derive(StateComparison found, boolean decided) {
-        SortedSet<NodeId> suspects = new TreeSet<>(different);
+        Set<NodeId> suspects = new TreeSet<>(different);
         suspects.addAll(decided ? List.of() : found.equal());
         current = different.isEmpty()
                 ? null

@@ -19,6 +19,7 @@ import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RequestFuture;
 import io.jangada.node.thread.CallbackExecutor;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -64,11 +65,14 @@ public final class ReplicaChecks {
 
     /** See {@code RaftNode.compareStates}. Thread-safe. */
     public CompletableFuture<StateComparison> compare(long deadlineNanos, Consumer<Request.Read<?>> reader) {
-        return afterRead(
-                deadlineNanos,
-                reader,
-                (future, turn) -> comparisons.request(
-                        raft.status().commitIndex(), deadlineNanos, turn, (result, ended) -> finish(future, result)));
+        return afterRead(deadlineNanos, reader, (future, turn) -> {
+            long index = raft.status().commitIndex();
+            if (local.supported && !turn.isTooOld(raft.status().leader())) {
+                comparisons.request(index, deadlineNanos, turn, (result, ended) -> finish(future, result));
+            } else {
+                future.succeed(Divergence.judge(index, turn.self(), turn.members(), Map.of()));
+            }
+        });
     }
 
     private static void finish(RequestFuture<StateComparison> future, @Nullable StateComparison result) {

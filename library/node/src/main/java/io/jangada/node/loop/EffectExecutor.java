@@ -6,7 +6,6 @@ import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
-import io.jangada.core.config.Limits;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
@@ -15,6 +14,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.bootstrap.InstanceReport;
 import io.jangada.node.compare.ReplicaChecks;
@@ -62,7 +62,7 @@ public final class EffectExecutor<R> {
     private BiConsumer<String, Throwable> onFailure = (what, cause) -> {};
 
     public EffectExecutor(
-            GroupId group,
+            NodeConfig config,
             Raft raft,
             Transport transport,
             Journal journal,
@@ -70,10 +70,9 @@ public final class EffectExecutor<R> {
             BackgroundWorker background,
             OpenRequests<R> requests,
             Meters meters,
-            Limits limits,
             ReplicaChecks checks) {
         this.checks = checks;
-        this.group = group;
+        this.group = config.group();
         this.raft = raft;
         this.transport = transport;
         this.journal = journal;
@@ -81,7 +80,7 @@ public final class EffectExecutor<R> {
         this.background = background;
         this.requests = requests;
         this.stages = new CommandStages(meters);
-        this.maxQueuedBytes = Math.max(APPLY_BYTES, limits.maxTailBytes());
+        this.maxQueuedBytes = Math.max(APPLY_BYTES, config.raft().limits().maxTailBytes());
         this.deferred = new DeferredMessages(this::transmit);
         this.startIndex = raft.status().commitIndex();
         this.passedToApplier = startIndex;

@@ -87,7 +87,7 @@ public final class EffectHarness {
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
         executor = new EffectExecutor<>(
-                config.group(),
+                config,
                 raft,
                 ports.transport(),
                 journal,
@@ -95,7 +95,6 @@ public final class EffectHarness {
                 background,
                 requests,
                 meters,
-                config.raft().limits(),
                 new ReplicaChecks(raft, () -> config, digests, parts, 1));
     }
 

@@ -19,6 +19,7 @@ import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.ReplicaNotice;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.TransferNotice;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
@@ -57,6 +58,10 @@ class ExtensibleFrameTest {
                 new Sample(new FoundingReport(A, B, Finding.REJECTED), 26, "02"),
                 new Sample(new ReplicaNotice(A, B), 27, ""),
                 new Sample(new TransferNotice(A, B), 28, ""),
+                new Sample(
+                        new StateNotice(A, B, StateNotice.Kind.DIGEST, 258, 3, -2),
+                        32,
+                        "05 0000000000000102 00000003 fffffffffffffffe"),
                 new Sample(
                         new HistoryNotice(
                                 A, B, HistoryNotice.Stage.SEEDED, new MembershipAt(258, Membership.NONE), true),

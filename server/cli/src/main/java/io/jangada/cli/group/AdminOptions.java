@@ -4,6 +4,8 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.jangada.admin.AdminException;
 import io.jangada.admin.GroupAdmin;
+import io.jangada.api.GroupId;
+import io.jangada.api.StateComparison;
 import io.jangada.cli.output.OutputFormat;
 import io.jangada.cli.output.TextTable;
 import io.jangada.server.command.ExitCode;
@@ -126,6 +128,12 @@ final class AdminOptions {
     void warn(AdminException failure) {
         incomplete = true;
         spec.commandLine().getErr().println("jangada: " + failure.getMessage() + ".");
+    }
+
+    /** Prints the problem of a comparison, after which the exit code is not 0. */
+    void warn(GroupId group, StateComparison result, String remedy) {
+        incomplete = true;
+        spec.commandLine().getErr().println("jangada: In group " + group + ", " + result + remedy + ".");
     }
 
     /** Prints a sentence, or one line of JSON with these names and values. */

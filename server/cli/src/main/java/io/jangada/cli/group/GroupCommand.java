@@ -5,6 +5,7 @@ import io.jangada.admin.GroupAdmin;
 import io.jangada.admin.HostReport;
 import io.jangada.admin.ReplicaMove;
 import io.jangada.api.GroupId;
+import io.jangada.api.StateComparison;
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.MemberInfo;
@@ -44,6 +45,13 @@ public final class GroupCommand implements Runnable {
     private static final String SUFFIX = ".snapshot";
     private static final String ON = "Ids of the hosts that get a replica, separated by commas.";
 
+    private static final String REBUILD = " with 'jangada group rebuild'";
+
+    private enum Role {
+        VOTER,
+        LEARNER
+    }
+
     @CommandLine.Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -66,6 +74,9 @@ public final class GroupCommand implements Runnable {
             for (HostReport host : admin.hosts(options::warn)) {
                 for (HostReport.Replica each : host.replicas()) {
                     Membership members = each.members().membership();
+                    if (each.divergence() != null) {
+                        options.warn(each.group(), each.divergence(), REBUILD);
+                    }
                     rows.computeIfAbsent(each.group(), group -> new ArrayList<>())
                             .add(List.of(
                                     each.group(),
@@ -207,6 +218,46 @@ public final class GroupCommand implements Runnable {
                     members.voters(),
                     "learners",
                     members.learners());
+        });
+    }
+
+    @Command(name = "compare", description = "Compares the states of the members. Fails unless all are equal.")
+    int compare(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Mixin AdminOptions options) {
+        return options.run(admin -> {
+            StateComparison result = admin.compare(group);
+            options.print(
+                    List.of("group", "index", "equal", "suspects", "missing"),
+                    List.of(List.of(group, result.index(), result.equal(), result.suspects(), result.missing())));
+            if (!result.suspects().isEmpty()) {
+                options.warn(group, result, REBUILD);
+            } else if (!result.missing().isEmpty()) {
+                options.warn(
+                        group,
+                        result,
+                        ". Check that they run ('jangada group list'), and supply digests of one format");
+            }
+        });
+    }
+
+    @Command(name = "rebuild", description = "Deletes the replica on a host, and copies it from the others.")
+    int rebuild(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Parameters(paramLabel = "HOST", description = "Id of the host.") NodeId host,
+            @Option(names = "--as", paramLabel = "ROLE", description = "Its role afterwards: voter or learner.")
+                    @Nullable
+                    Role role,
+            @Option(names = "--trust-others", description = "Even if no majority confirms them.") boolean trustOthers,
+            @Mixin AdminOptions options) {
+        return options.run(admin -> {
+            if (role == null && admin.members(group).membership().isLearner(host)) {
+                throw new ConfigException("Member " + host + " is a learner, possibly from an interrupted rebuild."
+                        + " Add --as voter or --as learner.");
+            }
+            options.announceWait();
+            admin.rebuild(group, host, role != Role.LEARNER, trustOthers);
+            options.print("Rebuilt group " + group + " on host " + host, "group", group, "host", host);
         });
     }
 

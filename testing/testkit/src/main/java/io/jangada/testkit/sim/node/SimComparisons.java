@@ -30,7 +30,7 @@ record SimComparisons(SimWorld world, Map<NodeId, ObservedProcess> processes) {
         CompletableFuture<StateComparison> compared = process.client().compareStates(timeout);
         process.expectEnd("compareStates", compared, timeout);
         process.then(compared, (result, failure) -> {
-            if (result != null && result.index() <= applied) {
+            if (result != null && !result.equal().isEmpty() && result.index() <= applied) {
                 process.report("CallResults", "had applied entry " + applied + ", and reports that " + result);
             } else if (result != null && result.equal().size() > 1) {
                 world.stats().deed(Deed.STATES_COMPARED);

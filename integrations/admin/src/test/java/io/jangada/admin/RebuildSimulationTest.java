@@ -1,0 +1,137 @@
+package io.jangada.admin;
+
+import static io.jangada.admin.SimulatedHost.GROUP;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares and rebuilds replicas on simulated hosts, while operators are killed and hosts crash. */
+final class RebuildSimulationTest {
+    private static final class Hosts implements AutoCloseable {
+        final SimulatedTime time;
+        final List<SimulatedHost> all = new ArrayList<>();
+        final GroupAdmin admin;
+
+        Hosts(long seed, int count) {
+            time = new SimulatedTime(seed);
+            for (int id = 1; id <= count; id++) {
+                all.add(new SimulatedHost(NodeId.of(id), time, all));
+            }
+            all.forEach(SimulatedHost::start);
+            admin = new GroupAdmin(
+                    all.stream().map(host -> "127.0.0.1:" + host.id).toList(),
+                    new AdminCalls(new SimulatedCalls("operator", time, all), null),
+                    Duration.ofSeconds(30));
+            admin.create(GROUP, all.stream().map(host -> host.id).toList());
+            admin.members(GROUP);
+            time.sleepUntil(all.get(0).node().orElseThrow().propose("a".getBytes(UTF_8))::isDone);
+            assertThat(admin.compare(GROUP).equal()).hasSize(count);
+        }
+
+        /** Changes the state of a member, and also gives it a snapshot of the wrong state. */
+        NodeId spoil(int id) {
+            all.get(id - 1).store.history += id;
+            all.forEach(host -> time.sleepUntil(host.node().orElseThrow().takeSnapshot()::isDone));
+            return NodeId.of(id);
+        }
+
+        void requireHealed() {
+            assertThat(admin.members(GROUP).membership().voters()).hasSameSizeAs(all);
+            assertThat(admin.compare(GROUP).equal()).hasSameSizeAs(all);
+            assertThat(all).allMatch(host -> host.store.history.equals("a"));
+            assertThat(all).allMatch(host -> host.node().orElseThrow().status().divergence() == null);
+        }
+
+        @Override
+        public void close() {
+            time.close();
+        }
+    }
+
+    @Test
+    void aRepetitionFinishesAnInterruptedRebuild() {
+        int interrupted = 0;
+        for (long seed = 1; seed <= Long.getLong("sim.count", 30); seed++) {
+            Hosts hosts = new Hosts(seed, 2 + (int) (seed % 4));
+            try (hosts) {
+                interrupted += rebuildTwice(hosts) ? 1 : 0;
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e + "\n" + String.join("\n", hosts.time.trace), e);
+            }
+        }
+        assertThat(interrupted).isPositive();
+    }
+
+    /** Returns whether the first attempt has left a learner. */
+    private static boolean rebuildTwice(Hosts hosts) {
+        SimulatedTime time = hosts.time;
+        NodeId wrong = hosts.spoil(1 + time.random.nextInt(hosts.all.size()));
+        Runnable rebuild = () -> hosts.admin.rebuild(GROUP, wrong, true, hosts.all.size() == 2);
+        time.faultRate = 0.03;
+        time.spawn(() -> {
+            try {
+                rebuild.run();
+            } catch (AdminException e) {
+                time.note(e.toString());
+            }
+        });
+        time.sleepUpTo(3_000);
+        hosts.all.get(time.random.nextInt(hosts.all.size())).crash();
+        time.awaitTasks();
+        time.faultRate = 0;
+        hosts.all.forEach(host -> host.failAfter(Long.MAX_VALUE));
+        time.sleepUntil(() -> hosts.all.stream().allMatch(host -> host.running() != null));
+        boolean learner = hosts.admin.members(GROUP).membership().isLearner(wrong);
+        rebuild.run();
+        hosts.requireHealed();
+        return learner;
+    }
+
+    @Test
+    void anOnlyReplicaAndOneThatTheGroupNeedsStay() {
+        try (Hosts one = new Hosts(1, 1);
+                Hosts three = new Hosts(1, 3)) {
+            assertThatThrownBy(() -> one.admin.rebuild(GROUP, NodeId.of(1), true, true))
+                    .hasMessageContaining("no other host");
+            NodeId wrong = three.spoil(3);
+            assertThatThrownBy(() -> three.admin.rebuild(GROUP, NodeId.of(2), true, true))
+                    .hasMessageContaining("[3] differ");
+            assertThatThrownBy(() -> three.admin.rebuild(GROUP, NodeId.of(2), true, true))
+                    .hasMessageContaining("the group needs it");
+            assertThat(requireNonNull(three.all.get(2).running()).status().divergences())
+                    .containsOnlyKeys(GROUP);
+            three.admin.rebuild(GROUP, wrong, true, false);
+            three.requireHealed();
+        }
+    }
+
+    @Test
+    void ifAllDifferNothingIsCopiedUntilTheOperatorDecides(@TempDir Path folder) {
+        try (Hosts hosts = new Hosts(1, 3)) {
+            GroupAdmin admin = hosts.admin;
+            NodeId second = hosts.spoil(2);
+            NodeId third = hosts.spoil(3);
+            assertThatThrownBy(() -> admin.download(GROUP, folder.resolve("backup")))
+                    .hasMessageContaining("no majority agrees");
+            assertThatThrownBy(() -> admin.rebuild(GROUP, second, true, true))
+                    .hasMessageContaining("remove the other wrong");
+            admin.changeMembership(GROUP, MembershipChange.of(new MembershipStep.Remove(third)));
+            assertThatThrownBy(() -> admin.rebuild(GROUP, second, true, false)).hasMessageContaining("--trust-others");
+            admin.rebuild(GROUP, second, true, true);
+            admin.changeMembership(GROUP, MembershipChange.of(new MembershipStep.AddVoter(third, MemberInfo.UNKNOWN)));
+            hosts.requireHealed();
+        }
+    }
+}
