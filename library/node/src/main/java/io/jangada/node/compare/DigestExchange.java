@@ -17,7 +17,7 @@ final class DigestExchange {
     private final Map<NodeId, Answer> answers = new HashMap<>();
 
     private final LocalDigests local;
-    private @Nullable Mark mark;
+    private @Nullable AppliedMark mark;
     private Kind announced = Kind.COMPUTING;
     private boolean open;
     private long startNanos;
@@ -48,7 +48,7 @@ final class DigestExchange {
         return answer != null && answer.notice.id() == id ? answer : null;
     }
 
-    private void answer(NodeId to, Mark own, Turn turn) {
+    private void answer(NodeId to, AppliedMark own, Turn turn) {
         turn.send(to, announced, own.id, local.format, announced == Kind.DIGEST ? own.digest : 0);
     }
 
@@ -72,7 +72,7 @@ final class DigestExchange {
             startNanos = turn.nowNanos();
             queryAtNanos = turn.retryAtNanos();
         }
-        Mark own = mark;
+        AppliedMark own = mark;
         if (own == null) {
             return null;
         }
@@ -90,7 +90,7 @@ final class DigestExchange {
         return announced == Kind.COMPUTING ? null : compare(own, turn);
     }
 
-    private boolean isAwaited(NodeId peer, Mark own, Turn turn) {
+    private boolean isAwaited(NodeId peer, AppliedMark own, Turn turn) {
         Answer answer = answerOf(peer, own.id);
         if (answer == null) {
             return turn.nowNanos() - startNanos < turn.patienceNanos() && !turn.isTooOld(peer) && !turn.isAbsent(peer);
@@ -98,7 +98,7 @@ final class DigestExchange {
         return answer.notice.kind() == Kind.COMPUTING && turn.nowNanos() - answer.atNanos < turn.patienceNanos();
     }
 
-    private StateComparison compare(Mark own, Turn turn) {
+    private StateComparison compare(AppliedMark own, Turn turn) {
         Map<NodeId, Long> digests = new HashMap<>();
         for (NodeId peer : turn.peers()) {
             Answer answer = answerOf(peer, own.id);

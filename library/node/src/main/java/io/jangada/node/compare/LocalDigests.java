@@ -28,12 +28,12 @@ public final class LocalDigests {
     /** The index of the latest state that has come from the disk or from another member. */
     volatile long loadedIndex;
 
-    volatile @Nullable Mark latest;
+    volatile @Nullable AppliedMark latest;
 
     private final StateMachine<?> machine;
     private final Runnable wakeLoop;
     private final Clock clock;
-    private final AtomicReference<@Nullable Mark> waiting = new AtomicReference<>();
+    private final AtomicReference<@Nullable AppliedMark> waiting = new AtomicReference<>();
     private Runnable wakeWorker = () -> {};
     private boolean probed;
 
@@ -82,7 +82,7 @@ public final class LocalDigests {
             Optional<StateSnapshot> state = stateOf(calls);
             supported = state.isPresent();
             if (supported) {
-                discard(new Mark(0, 0, state.get()));
+                discard(new AppliedMark(0, 0, state.get()));
                 wakeLoop.run();
             }
         }
@@ -99,11 +99,11 @@ public final class LocalDigests {
 
     /** Takes the state after the batch that ends with this mark, and cancels the previous digest. */
     public void take(Entry entry, UserCalls calls) {
-        Mark previous = latest;
+        AppliedMark previous = latest;
         if (previous != null) {
             previous.superseded = true;
         }
-        Mark next = new Mark(
+        AppliedMark next = new AppliedMark(
                 entry.index(), entry.markId().orElseThrow(), stateOf(calls).orElse(null));
         changed = false;
         latest = next;
@@ -112,7 +112,7 @@ public final class LocalDigests {
         wakeLoop.run();
     }
 
-    private void discard(@Nullable Mark mark) {
+    private void discard(@Nullable AppliedMark mark) {
         if (mark != null) {
             mark.compute(clock, () -> true);
         }
@@ -120,7 +120,7 @@ public final class LocalDigests {
 
     /** Computes the waiting digest, if there is one. */
     public void compute(BooleanSupplier abandoned) {
-        Mark mark = waiting.getAndSet(null);
+        AppliedMark mark = waiting.getAndSet(null);
         if (mark != null) {
             mark.compute(clock, abandoned);
             wakeLoop.run();

@@ -46,7 +46,7 @@ public final class ReplicaChecks {
     private final Supplier<NodeConfig> config;
     private final LocalDigests local;
     private final Parts parts;
-    private final Comparisons comparisons;
+    private final ComparisonRounds comparisons;
     private final VersionSurvey versions;
     private final SnapshotGate gate = new SnapshotGate();
     private final Queue<Consumer<Turn>> input = new LinkedBlockingQueue<>(2 * MAX_WAITING);
@@ -59,7 +59,7 @@ public final class ReplicaChecks {
         this.parts = parts;
         // Ids must differ between nodes and runs, even if their seeds are close together.
         long firstId = new SplittableRandom(seed).nextLong() >>> 2;
-        this.comparisons = new Comparisons(raft.status().self(), local, parts, firstId);
+        this.comparisons = new ComparisonRounds(raft.status().self(), local, parts, firstId);
         this.versions = new VersionSurvey(local.version, firstId);
     }
 

@@ -33,7 +33,7 @@ final class SnapshotGate {
         return held.isEmpty();
     }
 
-    void run(Turn turn, Comparisons comparisons) {
+    void run(Turn turn, ComparisonRounds comparisons) {
         RaftStatus status = turn.raft().status();
         held.values()
                 .removeIf(chunk -> !status.leads()

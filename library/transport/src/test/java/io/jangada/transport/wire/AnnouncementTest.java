@@ -16,7 +16,7 @@ class AnnouncementTest {
     @Test
     void thisVersionAnnouncesAllFeatures() {
         String text =
-                "groups witnesses restores batches replicas applied histories extensible 1=7f 1a=ffffffffffffffff";
+                "groups witnesses restores batches replicas applied histories digests extensible 1=7f 1a=ffffffffffffffff";
         assertThat(Announcement.ofThisVersion(GROUPS).toText()).isEqualTo(text);
         assertThat(Announcement.ofText(text)).isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
@@ -34,7 +34,7 @@ class AnnouncementTest {
     @Test
     void theWordsOfLaterVersionsAreIgnored() {
         assertThat(Announcement.ofText(
-                        "groups witnesses restores batches replicas applied histories extensible later 1=7f"
+                        "groups witnesses restores batches replicas applied histories digests extensible later 1=7f"
                                 + " 1a=ffffffffffffffff"))
                 .isEqualTo(Announcement.ofThisVersion(GROUPS));
     }

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * <p>The leader appends a mark. Each member computes its digest at that entry, sends it to all others, and judges the
  * digests itself. So a wrong leader is found like any other member.
  */
-final class Comparisons {
-    private static final Logger LOG = LoggerFactory.getLogger(Comparisons.class);
+final class ComparisonRounds {
+    private static final Logger LOG = LoggerFactory.getLogger(ComparisonRounds.class);
 
     /** The estimated cost of a state that this node has not read yet. */
     private static final long NANOS_PER_BYTE = 10;
@@ -54,7 +54,7 @@ final class Comparisons {
     private long askAtNanos = Long.MIN_VALUE;
     private boolean hasNews;
 
-    Comparisons(NodeId self, LocalDigests local, ReplicaChecks.Parts parts, long firstId) {
+    ComparisonRounds(NodeId self, LocalDigests local, ReplicaChecks.Parts parts, long firstId) {
         this.local = local;
         this.exchange = new DigestExchange(local);
         this.divergence = new Divergence(self);
@@ -65,7 +65,7 @@ final class Comparisons {
     }
 
     private long costNanos(SnapshotStore snapshots) {
-        Mark latest = local.latest;
+        AppliedMark latest = local.latest;
         return latest != null && latest.progress == Kind.DIGEST
                 ? latest.costNanos
                 : NANOS_PER_BYTE

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An applied mark, and the digest of this node's state at its index. Thread-safe. */
-final class Mark {
-    private static final Logger LOG = LoggerFactory.getLogger(Mark.class);
+final class AppliedMark {
+    private static final Logger LOG = LoggerFactory.getLogger(AppliedMark.class);
 
     final long index;
     final long id;
@@ -30,7 +30,7 @@ final class Mark {
     long costNanos;
     volatile boolean superseded;
 
-    Mark(long index, long id, @Nullable StateSnapshot state) {
+    AppliedMark(long index, long id, @Nullable StateSnapshot state) {
         this.index = index;
         this.id = id;
         this.state = state;
