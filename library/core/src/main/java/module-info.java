@@ -13,5 +13,7 @@ module io.jangada.core {
     exports io.jangada.core.quorum to
             io.jangada.node,
             io.jangada.server;
+    exports io.jangada.core.replication to
+            io.jangada.node;
     exports io.jangada.core.step;
 }

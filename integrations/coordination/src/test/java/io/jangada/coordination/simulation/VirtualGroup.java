@@ -1,5 +1,7 @@
 package io.jangada.coordination.simulation;
 
+import io.jangada.api.Observation;
+import io.jangada.api.StateComparison;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ClusterId;
@@ -150,6 +152,8 @@ final class VirtualGroup {
                 throw new UncheckedIOException(e);
             }
             node = new HeldQueries(local, state, process);
+// An event, because the node would only log the exception of an observer.
+Observation unused = local.observe(StateComparison.class, alarm -> time.after(0, () -> { throw new AssertionError(alarm); }));
             local.workers().forEach(worker -> new Turns(worker, process).start());
         }
 

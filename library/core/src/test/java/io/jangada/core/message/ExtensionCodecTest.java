@@ -1,5 +1,6 @@
 package io.jangada.core.message;
 
+import java.nio.ByteBuffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.message.FoundingReport.Finding;
@@ -57,6 +58,7 @@ class ExtensionCodecTest {
                         new ReadIndexResponse(A, B, 0, -1, true, 1),
                         "FoundingReport REJECTED"),
                 new Sample(new TransferNotice(A, B), new ReadIndexRequest(A, B, 0, -3), "TransferNotice"),
+new Sample(new StateNotice(A, B, StateNotice.Kind.DIGEST, 258, -3, 7), new ForwardRequest(A, B, 0, -4, ByteBuffer.allocate(32).putLong(5).putLong(258).putLong(-3).putLong(7).array()), "StateNotice DIGEST 258: 7"),
                 new Sample(
                         new MovedNotice(A, B, Membership.ofVoters(NodeId.of(3))),
                         new ForwardRequest(A, B, 0, -1, MembershipCodec.encode(Membership.ofVoters(NodeId.of(3)))),

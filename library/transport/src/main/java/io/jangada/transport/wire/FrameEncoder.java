@@ -199,6 +199,11 @@ public final class FrameEncoder implements MessageHandler {
         target.putLong(message.prevLogTerm());
         target.putLong(message.leaderCommit());
         putEntries(message.entries());
+        if (extensible) {
+            for (Entry entry : message.entries()) {
+                target.putLong(entry.origin());
+            }
+        }
     }
 
     @Override
@@ -222,6 +227,7 @@ public final class FrameEncoder implements MessageHandler {
         target.putLong(message.lastLogIndex());
         if (extensible) {
             target.putLong(message.appliedIndex());
+            target.putLong(message.delayNanos());
         }
     }
 
