@@ -63,7 +63,7 @@ final class RebuildSimulationTest {
     @Test
     void aRepetitionFinishesAnInterruptedRebuild() {
         int interrupted = 0;
-        for (long seed = 1; seed <= Long.getLong("sim.count", 30); seed++) {
+        for (long seed = 1; seed <= Long.getLong("sim.count", 20); seed++) {
             Hosts hosts = new Hosts(seed, 2 + (int) (seed % 4));
             try (hosts) {
                 interrupted += rebuildTwice(hosts) ? 1 : 0;

@@ -84,17 +84,22 @@ final class RealGroupTest {
     }
 
     @Test
-void aMemberThatStartsFromItsSnapshotHasTheDigestOfTheOther() throws IOException {
- Coordination first = start(member(1, 2, "n"));
- Coordination second = start(member(2, 2, "n"));
- takeAndRelease(second);
- second.node().orElseThrow().takeSnapshot().join();
- second.close();
- takeAndRelease(start(member(2, 2, "n")));
- assertThat(first.node().orElseThrow().compareStates(Duration.ofMinutes(1)).join().equal()).hasSize(2);
-}
+    void aMemberThatStartsFromItsSnapshotHasTheDigestOfTheOther() throws IOException {
+        Coordination first = start(member(1, 2, "n"));
+        Coordination second = start(member(2, 2, "n"));
+        takeAndRelease(second);
+        second.node().orElseThrow().takeSnapshot().join();
+        second.close();
+        takeAndRelease(start(member(2, 2, "n")));
+        assertThat(first.node()
+                        .orElseThrow()
+                        .compareStates(Duration.ofMinutes(1))
+                        .join()
+                        .equal())
+                .hasSize(2);
+    }
 
-@Test
+    @Test
     void remoteClientsKeepTheirLocksAndWaitsWhenTheLeaderStops() throws Exception {
         Coordination holder = start(patient().connectTo(addresses.subList(3, 6)));
         Coordination waiter = start(patient().connectTo(addresses.subList(3, 6)));

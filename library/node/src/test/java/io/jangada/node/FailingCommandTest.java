@@ -28,7 +28,8 @@ class FailingCommandTest {
         assertThat(answers).allSatisfy(answer -> assertThat(Outcome.failureOf(answer))
                 .isInstanceOf(NodeFailedException.class)
                 .hasMessageContaining("the command at index 2 (term 1, 6 bytes)")
-                .hasMessageContaining("upgrade this node. Otherwise correct the state machine so that it returns a result")
+                .hasMessageContaining(
+                        "upgrade this node. Otherwise correct the state machine so that it returns a result")
                 .hasCauseInstanceOf(AssertionError.class));
     }
 

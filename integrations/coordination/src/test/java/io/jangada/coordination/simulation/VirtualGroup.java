@@ -1,11 +1,11 @@
 package io.jangada.coordination.simulation;
 
-import io.jangada.api.Observation;
-import io.jangada.api.StateComparison;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
+import io.jangada.api.Observation;
+import io.jangada.api.StateComparison;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.coordination.client.HeldQueries;
@@ -152,8 +152,12 @@ final class VirtualGroup {
                 throw new UncheckedIOException(e);
             }
             node = new HeldQueries(local, state, process);
-// An event, because the node would only log the exception of an observer.
-Observation unused = local.observe(StateComparison.class, alarm -> time.after(0, () -> { throw new AssertionError(alarm); }));
+            // An event, because the node would only log the exception of an observer.
+            Observation unused = local.observe(
+                    StateComparison.class,
+                    alarm -> time.after(0, () -> {
+                        throw new AssertionError(alarm);
+                    }));
             local.workers().forEach(worker -> new Turns(worker, process).start());
         }
 

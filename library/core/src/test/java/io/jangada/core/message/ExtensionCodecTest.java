@@ -1,6 +1,5 @@
 package io.jangada.core.message;
 
-import java.nio.ByteBuffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.message.FoundingReport.Finding;
@@ -11,6 +10,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -58,11 +58,8 @@ class ExtensionCodecTest {
                         new ReadIndexResponse(A, B, 0, -1, true, 1),
                         "FoundingReport REJECTED"),
                 new Sample(new TransferNotice(A, B), new ReadIndexRequest(A, B, 0, -3), "TransferNotice"),
-new Sample(new StateNotice(A, B, StateNotice.Kind.DIGEST, 258, -3, 7), new ForwardRequest(A, B, 0, -4, ByteBuffer.allocate(32).putLong(5).putLong(258).putLong(-3).putLong(7).array()), "StateNotice DIGEST 258: 7"),
-                new Sample(
-                        new MovedNotice(A, B, Membership.ofVoters(NodeId.of(3))),
-                        new ForwardRequest(A, B, 0, -1, MembershipCodec.encode(Membership.ofVoters(NodeId.of(3)))),
-                        "MovedNotice [3]"),
+                stateNotice(),
+                movedNotice(),
                 new Sample(
                         new HistoryNotice(
                                 A, B, HistoryNotice.Stage.SEEDED, new MembershipAt(258, Membership.NONE), true),
@@ -166,5 +163,29 @@ new Sample(new StateNotice(A, B, StateNotice.Kind.DIGEST, 258, -3, 7), new Forwa
             Message message = new ForwardRequest(A, B, 0, 0, bytes);
             assertThat(ExtensionCodec.decode(message)).isSameAs(message);
         }
+    }
+
+    private static Sample stateNotice() {
+        return new Sample(
+                new StateNotice(A, B, StateNotice.Kind.DIGEST, 258, -3, 7),
+                new ForwardRequest(
+                        A,
+                        B,
+                        0,
+                        -4,
+                        ByteBuffer.allocate(32)
+                                .putLong(5)
+                                .putLong(258)
+                                .putLong(-3)
+                                .putLong(7)
+                                .array()),
+                "StateNotice DIGEST 258: 7");
+    }
+
+    private static Sample movedNotice() {
+        return new Sample(
+                new MovedNotice(A, B, Membership.ofVoters(NodeId.of(3))),
+                new ForwardRequest(A, B, 0, -1, MembershipCodec.encode(Membership.ofVoters(NodeId.of(3)))),
+                "MovedNotice [3]");
     }
 }

@@ -15,8 +15,8 @@ class AnnouncementTest {
 
     @Test
     void thisVersionAnnouncesAllFeatures() {
-        String text =
-                "groups witnesses restores batches replicas applied histories digests extensible 1=7f 1a=ffffffffffffffff";
+        String text = "groups witnesses restores batches replicas applied histories digests extensible"
+                + " 1=7f 1a=ffffffffffffffff";
         assertThat(Announcement.ofThisVersion(GROUPS).toText()).isEqualTo(text);
         assertThat(Announcement.ofText(text)).isEqualTo(Announcement.ofThisVersion(GROUPS));
     }

@@ -76,7 +76,7 @@ final class HouseRules {
             Set.of("io.jangada.node.loop"),
             Set.of("io.jangada.node.apply", "io.jangada.node.bootstrap"),
             Set.of("io.jangada.node.disk"),
-Set.of("io.jangada.node.compare"),
+            Set.of("io.jangada.node.compare"),
             Set.of("io.jangada.node.request"),
             Set.of("io.jangada.node.memory", "io.jangada.node.observe", "io.jangada.node.thread"));
 
