@@ -11,7 +11,8 @@ module io.jangada.core {
     exports io.jangada.core.message;
     exports io.jangada.core.model;
     exports io.jangada.core.quorum to
-            io.jangada.node;
+            io.jangada.node,
+            io.jangada.server;
     exports io.jangada.core.replication to
             io.jangada.node;
     exports io.jangada.core.step;

@@ -2,6 +2,7 @@ package io.jangada.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.GroupId;
 import io.jangada.rocksdb.RocksStateMachine;
@@ -10,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,17 @@ final class LedgerShardTest {
             assertThat(send(middle, "split m freeze")).isEmpty();
             assertThat(send(middle, "split m drop")).isEmpty();
             assertThat(send(middle, "add zoe 0")).isEqualTo("moved m");
+        }
+    }
+
+    @Test
+    void anUnknownCommandStopsTheReplica(@TempDir Path folder) throws IOException {
+        try (RocksStore store = RocksStore.open(folder)) {
+            RocksStateMachine<String> shard = store.open(GroupId.FIRST, new LedgerShard());
+            for (String command : List.of("close bob now", "audit", "split m undo")) {
+                assertThatThrownBy(() -> send(shard, command)).hasMessageContaining("Unknown command");
+            }
+            assertThat(send(shard, "add zoe 1")).isEqualTo("1");
         }
     }
 }

@@ -81,7 +81,7 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsCredentials credent
 
     private static Duration patience(Request request) {
         return switch (request.action()) {
-            case SNAPSHOT, DOWNLOAD, RESTORE, CREATE, DELETE, DRAIN -> AdminActions.LONG_CALL;
+            case SNAPSHOT, DOWNLOAD, RESTORE, CREATE, DELETE, DRAIN, COMPARE -> AdminActions.LONG_CALL;
             default -> AdminWire.PATIENCE;
         };
     }

@@ -52,6 +52,7 @@ final class RocksGeneration implements AutoCloseable {
     final Path folder;
     final RocksFileCheck files;
     private final RocksMemory memory;
+    final RocksViews views;
     private final RocksDB db;
     private final ReadOptions reads = new ReadOptions();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
@@ -63,6 +64,7 @@ final class RocksGeneration implements AutoCloseable {
         this.memory = memory;
         this.folder = folder;
         this.db = db;
+        this.views = new RocksViews(db);
     }
 
     static RocksGeneration open(Path folder, Options options, RocksMemory memory) throws IOException {
@@ -215,6 +217,7 @@ final class RocksGeneration implements AutoCloseable {
     public synchronized void close() {
         memory.release(this);
         changes.close();
+        views.closeAll();
         db.close();
         unlogged.close();
         reads.close();

@@ -122,6 +122,16 @@ public abstract class ForwardingNode<R> implements RaftNode<R> {
     }
 
     @Override
+    public CompletableFuture<StateComparison> compareStates(Duration timeout) {
+        return node.compareStates(timeout);
+    }
+
+    @Override
+    public CompletableFuture<Integer> lowestStateMachineVersion() {
+        return node.lowestStateMachineVersion();
+    }
+
+    @Override
     public List<PeerProgress> progress() {
         return node.progress();
     }

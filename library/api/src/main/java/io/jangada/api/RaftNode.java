@@ -202,6 +202,7 @@ public interface RaftNode<R> extends AutoCloseable {
      * <p>Reading the stream fails if the node deletes the snapshot meanwhile, because it has taken newer ones.
      *
      * @param snapshot the result of {@link #takeSnapshot}
+     * @throws io.jangada.api.error.SnapshotFailedException if this node is a {@linkplain NodeStatus#isSuspect suspect}
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */
     default InputStream exportSnapshot(SnapshotMeta snapshot) {
@@ -236,6 +237,31 @@ public interface RaftNode<R> extends AutoCloseable {
      */
     default void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
         throw new UnsupportedOperationException(getClass() + " cannot restore snapshots");
+    }
+
+    /**
+     * Compares the {@linkplain StateMachine#stateForDigest digests} of all members, after every command that was
+     * acknowledged before this call. Commands continue meanwhile. A member that is silent for the request timeout is
+     * missing in the result.
+     *
+     * <p>All members are missing if this node supplies no digests, or if the leader runs a release before 0.5.0.
+     *
+     * @param timeout the time until the future fails. Each member reads its whole state
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default CompletableFuture<StateComparison> compareStates(Duration timeout) {
+        throw new UnsupportedOperationException(getClass() + " cannot compare states");
+    }
+
+    /**
+     * Asks all members except witnesses for their {@link StateMachine#stateMachineVersion}, and returns the lowest. A
+     * member has version 0 if it does not answer within the request timeout, or runs a release before 0.5.0. The future
+     * fails as that of {@link #readBarrier} does.
+     *
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default CompletableFuture<Integer> lowestStateMachineVersion() {
+        throw new UnsupportedOperationException(getClass() + " does not report versions");
     }
 
     /**

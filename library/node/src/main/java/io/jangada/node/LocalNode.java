@@ -10,6 +10,7 @@ import io.jangada.api.Observation;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.ResultAt;
 import io.jangada.api.RuntimeSettings;
+import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;
 import io.jangada.api.internal.GroupErrors;
@@ -33,6 +34,9 @@ import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.StateRestorer;
 import io.jangada.node.apply.Stores;
 import io.jangada.node.bootstrap.SurveySetup;
+import io.jangada.node.compare.ComparisonBudget;
+import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.NoSnapshots;
@@ -105,6 +109,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private final NodeLifecycle<R> lifecycle;
     private final InboxWriter<R> writer;
     private final LeaderExit exit;
+    private final ReplicaChecks checks;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
@@ -130,7 +135,11 @@ public final class LocalNode<R> implements CommandIntake<R> {
         MembershipAt membership = start.membershipAtStart(initial.raft())
                 .orElseGet(() -> raft.membershipAt(raft.status().commitIndex()));
 
-        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters);
+        LocalDigests digests = new LocalDigests(stateMachine, inbox::wake, clock);
+        ComparisonBudget budget = host == null ? new ComparisonBudget() : host.budget();
+        var shared = new ReplicaChecks.Parts(inbox, ports.snapshots(), observers, callbacks, budget, clock);
+        this.checks = new ReplicaChecks(raft, config::current, digests, shared, seed);
+        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
         SnapshotTrigger trigger =
                 new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
         Journal journal = new Journal(ports.storage(), inbox, meters, clock);
@@ -140,16 +149,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
         background.onSnapshotUnreadable(this::replaceSnapshot);
 
         OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);
-        EffectExecutor<R> executor = new EffectExecutor<>(
-                initial.group(),
-                raft,
-                transport,
-                journal,
-                applier,
-                background,
-                requests,
-                meters,
-                initial.raft().limits());
+        EffectExecutor<R> executor =
+                new EffectExecutor<>(initial, raft, transport, journal, applier, background, requests, meters, checks);
         LoopReports reports = new LoopReports(initial, observers, meters);
         LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, transport, meters);
         LoopTimers timers = host == null
@@ -175,7 +176,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
      */
     public static <R> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
-        ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop.survey));
+        ports.transport()
+                .register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop.survey, node.checks));
         return node;
     }
 
@@ -375,6 +377,16 @@ public final class LocalNode<R> implements CommandIntake<R> {
     /** Takes a new snapshot at once, because a follower waits for one and the newest is unreadable. */
     private void replaceSnapshot() {
         takeSnapshot();
+    }
+
+    @Override
+    public CompletableFuture<StateComparison> compareStates(Duration timeout) {
+        return checks.compare(deadlineNanos(requirePositive(timeout)), writer::read);
+    }
+
+    @Override
+    public CompletableFuture<Integer> lowestStateMachineVersion() {
+        return checks.lowestVersion(writer::read);
     }
 
     @Override

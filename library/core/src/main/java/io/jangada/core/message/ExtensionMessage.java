@@ -16,6 +16,7 @@ public sealed interface ExtensionMessage extends Message
                 TransferNotice,
                 MovedNotice,
                 HistoryNotice,
+                StateNotice,
                 ReplicaNotice,
                 ReplicaMessage {
 

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
  */
 public final class Entry {
     private static final byte[] EMPTY = new byte[0];
+    private static final byte MARK = 1;
 
     private final long index;
     private final long term;
@@ -46,6 +47,15 @@ public final class Entry {
                 term,
                 EntryType.NO_OP,
                 new PayloadWriter().u64(epochMillis).toBytes());
+    }
+
+    /** Returns a no-op at which the members compare their states. Releases before 0.5.0 ignore its payload. */
+    public static Entry mark(long index, long term, long id) {
+        return new Entry(
+                index,
+                term,
+                EntryType.NO_OP,
+                new PayloadWriter().u64(id).u8(MARK).toBytes());
     }
 
     public static Entry command(long index, long term, byte[] payload) {
@@ -86,6 +96,13 @@ public final class Entry {
     public OptionalLong epochMillis() {
         return type == EntryType.NO_OP && payload.length == Long.BYTES
                 ? OptionalLong.of(new PayloadReader(payload, "a time").u64())
+                : OptionalLong.empty();
+    }
+
+    /** Returns the id of an entry that {@link #mark} has created; empty for all other entries. */
+    public OptionalLong markId() {
+        return type == EntryType.NO_OP && payload.length == Long.BYTES + 1 && payload[Long.BYTES] == MARK
+                ? OptionalLong.of(new PayloadReader(payload, "a mark").u64())
                 : OptionalLong.empty();
     }
 

@@ -37,6 +37,8 @@ public interface EventHandler {
 
     default void onAppendTime(Event.AppendTime event) {}
 
+    default void onAppendMark(Event.AppendMark event) {}
+
     default void onReserve(Event.Reserve event) {}
 
     default void onAppendRestore(Event.AppendRestore event) {}

@@ -14,6 +14,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.request.RequestErrors;
@@ -72,6 +73,10 @@ public final class SnapshotTrigger {
         schedule.restart(newest == null ? 0 : newest.index());
         writer.startWith(newest);
         setPolicy(policy);
+    }
+
+    LocalDigests digests() {
+        return writer.digests;
     }
 
     /** Sets the callback that runs when a snapshot has been written, so that the next one can begin. */

@@ -12,6 +12,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
+import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes snapshots to the store, one at a time, while the node keeps working. If a snapshot fails, the node continues:
- * the log still has all entries.
+ * the log still has all entries. Between snapshots, it computes the digests of the state.
  */
 public final class SnapshotWorker extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
@@ -47,6 +48,7 @@ public final class SnapshotWorker extends SignalledWorker {
             long largeBefore,
             List<RequestFuture<SnapshotMeta>> requests) {}
 
+    public final LocalDigests digests;
     private final SnapshotStore store;
     private final Inbox<?> inbox;
     private final Observers observers;
@@ -58,8 +60,11 @@ public final class SnapshotWorker extends SignalledWorker {
     private volatile boolean abandoned;
     private volatile Runnable finished = () -> {};
 
-    public SnapshotWorker(SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters) {
+    public SnapshotWorker(
+            SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters, LocalDigests digests) {
         super("snapshot");
+        this.digests = digests;
+        digests.onWork(this::wake);
         this.store = store;
         this.inbox = inbox;
         this.observers = observers;
@@ -131,6 +136,7 @@ public final class SnapshotWorker extends SignalledWorker {
             job.set(null);
             finished.run();
         }
+        digests.compute(() -> abandoned);
         return Long.MAX_VALUE;
     }
 
@@ -148,6 +154,7 @@ public final class SnapshotWorker extends SignalledWorker {
 
     /** Fails a job that was not begun and closes its state. Called after the worker's thread has ended. */
     public void failAll(Supplier<RaftException> why) {
+        digests.compute(() -> true);
         Job left = job.getAndSet(null);
         if (left != null) {
             fail(left, why.get());

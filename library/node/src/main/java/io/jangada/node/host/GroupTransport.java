@@ -16,6 +16,7 @@ import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
@@ -45,6 +46,10 @@ public final class GroupTransport implements Transport {
         this.members = members;
         this.contacts = new GroupContacts(id, groups, heartbeats);
         this.leadership = new GroupLeadership(id, this, heartbeats, contacts);
+    }
+
+    public ComparisonBudget budget() {
+        return groups.budget;
     }
 
     public HostMemory memory() {

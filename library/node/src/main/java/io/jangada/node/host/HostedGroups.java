@@ -4,6 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.disk.SharedJournal;
 import io.jangada.node.memory.HostMemory;
 import io.jangada.node.thread.SignalledWorker;
@@ -25,6 +26,7 @@ public final class HostedGroups extends SignalledWorker {
     private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
+    final ComparisonBudget budget = new ComparisonBudget();
     private final HostMemory memory = new HostMemory();
     private final SharedJournal journal;
     private final LoopLag loopLag;

@@ -32,6 +32,10 @@ public final class CurrentConfig {
         this.listener = listener;
     }
 
+    public NodeConfig current() {
+        return config;
+    }
+
     public RaftConfig raft() {
         return config.raft();
     }

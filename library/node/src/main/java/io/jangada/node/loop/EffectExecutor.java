@@ -6,7 +6,6 @@ import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
-import io.jangada.core.config.Limits;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
@@ -15,8 +14,10 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.bootstrap.InstanceReport;
+import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.observe.Meters;
@@ -38,6 +39,7 @@ public final class EffectExecutor<R> {
     private static final long APPLY_BYTES = 4 << 20;
     private static final long MAX_QUEUED_ENTRIES = 10_000;
 
+    final ReplicaChecks checks;
     private final GroupId group;
     private final Raft raft;
     private final Transport transport;
@@ -61,7 +63,7 @@ public final class EffectExecutor<R> {
     private BiConsumer<String, Throwable> onFailure = (what, cause) -> {};
 
     public EffectExecutor(
-            GroupId group,
+            NodeConfig config,
             Raft raft,
             Transport transport,
             Journal journal,
@@ -69,8 +71,9 @@ public final class EffectExecutor<R> {
             BackgroundWorker background,
             OpenRequests<R> requests,
             Meters meters,
-            Limits limits) {
-        this.group = group;
+            ReplicaChecks checks) {
+        this.checks = checks;
+        this.group = config.group();
         this.raft = raft;
         this.transport = transport;
         this.journal = journal;
@@ -78,7 +81,7 @@ public final class EffectExecutor<R> {
         this.background = background;
         this.requests = requests;
         this.stages = new CommandStages(meters);
-        this.maxQueuedBytes = Math.max(APPLY_BYTES, limits.maxTailBytes());
+        this.maxQueuedBytes = Math.max(APPLY_BYTES, config.raft().limits().maxTailBytes());
         this.deferred = new DeferredMessages(this::transmit);
         this.startIndex = raft.status().commitIndex();
         this.passedToApplier = startIndex;
@@ -173,7 +176,9 @@ public final class EffectExecutor<R> {
             background.readForRepair(read);
         }
         for (var chunk : effects.readChunks()) {
-            background.readChunk(chunk);
+            if (!checks.holds(chunk)) {
+                background.readChunk(chunk);
+            }
         }
         for (var chunk : effects.stageChunks()) {
             background.stageChunk(chunk, applier.isWitness());
@@ -194,6 +199,11 @@ public final class EffectExecutor<R> {
         for (var ended : effects.transfersEnded()) {
             requests.transfers().ended(ended, raft.status());
         }
+    }
+
+    /** Runs the comparisons. Returns the time of the next call. */
+    long runChecks(NodeLoop<R> loop, long nowNanos) {
+        return loop.failure() == null ? checks.run(new CheckActions(loop, this, background), nowNanos) : Long.MAX_VALUE;
     }
 
     /** Passes the members to the transport. */

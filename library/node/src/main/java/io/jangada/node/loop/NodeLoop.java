@@ -256,6 +256,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     private void runChecks(long startNanos) {
         long probeNanos = Math.min(survey.check(startNanos), timers.measureLateness(checkIntervalNanos, startNanos));
+        probeNanos = Math.min(probeNanos, executor.runChecks(this, startNanos));
         if (!survey.delaysElection() && timers.isTickDue(raftStatus, startNanos)) {
             step(TICK);
         }
@@ -481,6 +482,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             request.future.fail(mayTakeEffect ? RestoreSteps.unknown("this node has stopped") : notSubmitted.get());
         }
         submitter.failAll(notSubmitted);
+        executor.checks.failAll(notSubmitted);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.jangada.node.observe;
 import io.jangada.api.DiskStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
+import io.jangada.api.StateComparison;
 import io.jangada.core.RaftStatus;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status of a node and its listeners. Thread-safe.
@@ -23,6 +25,7 @@ public final class PublishedStatus {
     private final Supplier<DiskStatus> disk;
     private final Executor callbacks;
     private volatile NodeStatus latest;
+    private volatile @Nullable StateComparison divergence;
 
     /** The part of the status that each step changes. */
     private volatile RaftStatus raft;
@@ -50,7 +53,13 @@ public final class PublishedStatus {
                 measured,
                 status.removed(),
                 status.rejectedBy(),
-                status.waitingFor());
+                status.waitingFor(),
+                divergence);
+    }
+
+    /** Sets the divergence, which the next {@link #update} reports. */
+    public void setDivergence(@Nullable StateComparison value) {
+        divergence = value;
     }
 
     /** Records a step that concerns no listener. Only for the thread of the loop. */

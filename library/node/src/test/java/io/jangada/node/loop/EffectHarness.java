@@ -27,6 +27,9 @@ import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.Stores;
+import io.jangada.node.compare.ComparisonBudget;
+import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.SnapshotWorker;
@@ -36,6 +39,7 @@ import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
+import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +83,10 @@ public final class EffectHarness {
         raft.releaseDurableEntries();
         Observers observers = new Observers(Runnable::run);
         Meters meters = new Meters(ports.clock(), null);
-        SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters);
+        LocalDigests digests = new LocalDigests(machine, inbox::wake, ports.clock());
+        var parts = new ReplicaChecks.Parts(
+                inbox, snapshots, observers, new CallbackExecutor(null), new ComparisonBudget(), ports.clock());
+        SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests);
         SnapshotTrigger trigger = new SnapshotTrigger(
                 machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
         journal = new Journal(storage, inbox, meters, () -> 0);
@@ -89,7 +96,7 @@ public final class EffectHarness {
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
         executor = new EffectExecutor<>(
-                config.group(),
+                config,
                 raft,
                 ports.transport(),
                 journal,
@@ -97,7 +104,7 @@ public final class EffectHarness {
                 background,
                 requests,
                 meters,
-                config.raft().limits());
+                new ReplicaChecks(raft, () -> config, digests, parts, 1));
     }
 
     private Transport transport() {

@@ -28,6 +28,7 @@ import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
@@ -140,6 +141,11 @@ public final class FrameEncoder implements MessageHandler {
             target.putLong(heartbeat.acknowledged());
             putBoolean(table != null);
             putRows(table == null ? Map.of() : table);
+        } else if (message instanceof StateNotice notice) {
+            target.put((byte) notice.kind().code());
+            target.putLong(notice.id());
+            target.putInt(notice.format());
+            target.putLong(notice.value());
         } else if (message instanceof HistoryNotice notice) {
             putBoolean(notice.asks());
             target.put((byte) notice.stage().code());

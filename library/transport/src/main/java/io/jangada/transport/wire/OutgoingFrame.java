@@ -33,6 +33,7 @@ import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.TransferNotice;
 import io.jangada.core.message.VoteRequest;
@@ -157,6 +158,8 @@ public final class OutgoingFrame implements MessageHandler {
             is(MessageType.FOUNDING_REPORT, 0);
         } else if (extension instanceof ReplicaNotice) {
             is(MessageType.REPLICA_NOTICE, 0);
+        } else if (extension instanceof StateNotice) {
+            is(MessageType.STATE_NOTICE, 0);
         } else if (extension instanceof TransferNotice) {
             is(MessageType.TRANSFER_NOTICE, 0);
         } else if (extension instanceof HistoryNotice notice) {

@@ -4,6 +4,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.quorum.Quorum;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.StateMark;
@@ -19,8 +20,6 @@ import io.jangada.kv.model.StateReportRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -139,7 +138,7 @@ public final class DivergenceCheck {
             return;
         }
         Membership members = clusterView.currentMembership();
-        Long agreed = agreed(members, mark.hashes());
+        Long agreed = Quorum.agreed(members, voter -> mark.hashes().get(voter.value()));
         if (agreed == null) {
             if (mark.hashes().keySet().containsAll(values(members.voters()))) {
                 reportedMark = mark.index();
@@ -157,22 +156,6 @@ public final class DivergenceCheck {
 
     private static List<Long> values(Collection<NodeId> members) {
         return members.stream().map(NodeId::value).toList();
-    }
-
-    /** Returns the hash that a majority has reported, or null. During a change of voters, both majorities count. */
-    private static @Nullable Long agreed(Membership members, Map<Long, Long> hashes) {
-        return hashes.values().stream()
-                .filter(hash -> isMajority(members.voters(), hashes, hash))
-                .filter(hash -> !members.isJoint() || isMajority(members.outgoing(), hashes, hash))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static boolean isMajority(List<NodeId> voters, Map<Long, Long> hashes, Long hash) {
-        long equal = voters.stream()
-                .filter(voter -> Objects.equals(hashes.get(voter.value()), hash))
-                .count();
-        return equal > voters.size() / 2;
     }
 
     private String describe(StateMark mark, Bytes next) {
