@@ -27,7 +27,9 @@ public record StateComparison(
     /** Returns a sentence that names the members, and the remedy for a difference. */
     @Override
     public String toString() {
-        if (suspects.isEmpty()) {
+        if (suspects.isEmpty() && equal.isEmpty()) {
+            return "the members " + missing + " were not compared";
+        } else if (suspects.isEmpty()) {
             return "the members " + equal + " have equal states at index " + index
                     + (missing.isEmpty() ? "" : ", and " + missing + " were not compared");
         }
