@@ -50,7 +50,13 @@ record SimComparisons(SimWorld world, Map<NodeId, ObservedProcess> processes) {
         CompletableFuture<Integer> asked = process.client().lowestStateMachineVersion();
         process.expectEnd("lowestStateMachineVersion", asked, null);
         process.then(asked, (lowest, failure) -> {
-            if (lowest != null && lowest > 0 && members.equals(world.checks().currentMembership())) {
+            // The checkers see a removal that this turn has committed only after the turn.
+            boolean current = process.node().status().raft().commitIndex()
+                    <= world.checks().committed();
+            if (lowest != null
+                    && lowest > 0
+                    && current
+                    && members.equals(world.checks().currentMembership())) {
                 world.stats().deed(Deed.VERSION_CONFIRMED);
                 versions.forEach((member, version) -> {
                     if (version < lowest && processes.containsValue(member)) {
