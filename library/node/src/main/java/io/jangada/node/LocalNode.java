@@ -54,9 +54,9 @@ import io.jangada.node.loop.NodeLifecycle;
 import io.jangada.node.loop.NodeLoop;
 import io.jangada.node.loop.NodeParts;
 import io.jangada.node.loop.StateReplacement;
-import io.jangada.node.observe.Delays;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
+import io.jangada.node.observe.RecentDelays;
 import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.GroupOperation;
@@ -154,7 +154,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         LoopReports reports = new LoopReports(initial, observers, meters);
         LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, transport, meters);
         LoopTimers timers = host == null
-                ? new LoopTimers(raft, new Delays(), journal)
+                ? new LoopTimers(raft, new RecentDelays(), journal)
                 : host.timersFor(raft, inbox, journal, applier, reports, meter);
         this.loop = new NodeLoop<>(
                 initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock, setup);

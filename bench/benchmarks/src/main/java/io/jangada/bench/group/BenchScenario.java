@@ -13,6 +13,7 @@ enum BenchScenario {
     SLOW_DISK,
     CATCH_UP,
     SNAPSHOT,
+    LEADER_CHANGE,
     LONG_ROUND_TRIP,
     SLOW_SYNC,
     COSTS,
@@ -29,6 +30,7 @@ enum BenchScenario {
             case SLOW_DISK -> new Disturbances(setup).slowDisk();
             case CATCH_UP -> new Disturbances(setup).catchUp();
             case SNAPSHOT -> new Disturbances(setup).snapshot();
+            case LEADER_CHANGE -> new Disturbances(setup).leaderChange();
             case LONG_ROUND_TRIP ->
                 ReplicationRates.run(
                         "Round trip of 60 ms", setup, Duration.ofMillis(60), List.of(NodeControl.LONG_LOG));

@@ -78,6 +78,32 @@ final class Disturbances {
                 "The leader writes one snapshot of " + SNAPSHOT_MEBIBYTES + " MiB. The other phases have none.");
     }
 
+    Table leaderChange() throws IOException, InterruptedException {
+        setup.withCluster(Cluster.NODES, List.of(), cluster -> {
+            MeasuredProcess first = cluster.leader();
+            List<MeasuredProcess> followers = cluster.followers();
+            MeasuredProcess source = followers.get(0);
+            MeasuredProcess second = followers.get(1);
+            // The warm-up has not forwarded commands.
+            source.ask("load " + Load.closed(setup.outstanding(), Load.SMALL, (setup.warmUpSeconds() + 1) / 2));
+            measureBefore(source);
+            measure("transfer", source, () -> {
+                first.ask("transfer " + second.ask("id"));
+                sleep();
+            });
+            measure("after the transfer", source, this::sleep);
+            measure("crash", source, () -> {
+                second.kill();
+                sleep();
+            });
+            second.restart();
+        });
+        return table(
+                "Leader change",
+                "A follower creates the load. The leader transfers leadership to the third node, which is then"
+                        + " killed. The largest latency shows the interruption.");
+    }
+
     private void disturb(List<String> properties, Disturbance disturbance) throws IOException, InterruptedException {
         setup.withCluster(Cluster.NODES, properties, cluster -> {
             MeasuredProcess leader = cluster.leader();

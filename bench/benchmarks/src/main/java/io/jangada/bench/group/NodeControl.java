@@ -6,6 +6,7 @@ import io.jangada.bench.measure.Load;
 import io.jangada.cli.load.ClosedLoop;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
@@ -74,6 +75,10 @@ final class NodeControl {
         RaftStatus status = node.status().raft();
         Object answer =
                 switch (request) {
+                    case "id" -> status.self().value();
+                    case "transfer" ->
+                        node.transferLeadership(NodeId.of(Long.parseLong(argument)), LIMIT)
+                                .join();
                     case "term" -> status.term();
                     case "entries" -> status.lastIndex() - status.firstIndex() + 1;
                     case "flood" -> Flood.run(node::propose, Load.of(argument));

@@ -43,7 +43,7 @@ final class ReplicationRates {
     }
 
     private void load(String name, MeasuredProcess source, Load load) throws IOException {
-        System.err.println("  " + name); Load.Result result = Load.Result.of(source.ask("load " + load));
+        Load.Result result = Load.Result.of(source.ask("load " + load));
         rows.add(List.of(
                 name, result.perSecond() * load.bytes() / MEBIBYTE, result.perSecond(), result.median(), result.p99()));
     }

@@ -7,8 +7,8 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.WriteBatch;
-import io.jangada.node.observe.Delays;
 import io.jangada.node.observe.Meters;
+import io.jangada.node.observe.RecentDelays;
 import io.jangada.node.observe.WriteTimer;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.thread.Outbox;
@@ -44,7 +44,7 @@ public final class Journal extends SignalledWorker {
     private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(64);
     private volatile @Nullable Runnable whenSpaceIsLow;
     private volatile @Nullable WorkerRunner sharedRunner;
-    private Delays syncs = new Delays();
+    private RecentDelays syncs = new RecentDelays();
     private boolean failed;
     /** The last batch that the current step has written, or 0. */
     private long lastWritten;
@@ -81,7 +81,7 @@ public final class Journal extends SignalledWorker {
     }
 
     /** Returns the durations of the syncs. Call it after {@link #joinIfShared}. */
-    public Delays syncs() {
+    public RecentDelays syncs() {
         return syncs;
     }
 

@@ -1,7 +1,7 @@
 package io.jangada.node.disk;
 
 import io.jangada.api.spi.Clock;
-import io.jangada.node.observe.Delays;
+import io.jangada.node.observe.RecentDelays;
 import io.jangada.node.thread.Rounds;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class SharedJournal extends Rounds {
      */
     private static final long BUSY_DELAY_NANOS = 400_000_000;
 
-    final Delays syncs = new Delays();
+    final RecentDelays syncs = new RecentDelays();
     private final Clock time;
 
     private volatile LongUnaryOperator reclaim = nowNanos -> Long.MAX_VALUE;

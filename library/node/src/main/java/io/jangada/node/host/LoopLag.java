@@ -1,6 +1,6 @@
 package io.jangada.node.host;
 
-import io.jangada.node.observe.Delays;
+import io.jangada.node.observe.RecentDelays;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,7 +18,7 @@ final class LoopLag {
     private static final int TURNS_OF_AN_ELECTION = 4;
 
     /** The delays of the whole process. */
-    final Delays pauses = new Delays();
+    final RecentDelays pauses = new RecentDelays();
 
     private volatile long probeDueNanos;
     private volatile long lagNanos;

@@ -5,7 +5,7 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
 import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.disk.Journal;
-import io.jangada.node.observe.Delays;
+import io.jangada.node.observe.RecentDelays;
 import io.jangada.node.observe.Slowness;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 public class LoopTimers {
     public final Raft raft;
     public final Slowness slowness;
-    private final Delays lateness;
+    private final RecentDelays lateness;
     private long probeNanos = Long.MIN_VALUE;
     private volatile @Nullable CallWatchdog watchdog;
 
-    public LoopTimers(Raft raft, Delays lateness, Journal journal) {
+    public LoopTimers(Raft raft, RecentDelays lateness, Journal journal) {
         this.raft = raft;
         this.lateness = lateness;
         this.slowness = new Slowness(lateness, journal.syncs());

@@ -13,11 +13,11 @@ public final class Slowness {
     /** A healthy voter is this many times as fast in its worst second as a limping leader in its best. */
     private static final int FACTOR = 8;
 
-    private final Delays timers;
-    private final Delays syncs;
+    private final RecentDelays timers;
+    private final RecentDelays syncs;
     private volatile OptionalLong restsUntilNanos = OptionalLong.empty();
 
-    public Slowness(Delays timers, Delays syncs) {
+    public Slowness(RecentDelays timers, RecentDelays syncs) {
         this.timers = timers;
         this.syncs = syncs;
     }

@@ -10,7 +10,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.step.Event;
-import io.jangada.node.observe.Delays;
+import io.jangada.node.observe.RecentDelays;
 import io.jangada.node.observe.Slowness;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -22,8 +22,8 @@ class BlockedLeaderRulesTest {
 
     private static final long MILLI = 1_000_000;
 
-    private final Delays syncs = new Delays();
-    private final Slowness slowness = new Slowness(new Delays(), syncs);
+    private final RecentDelays syncs = new RecentDelays();
+    private final Slowness slowness = new Slowness(new RecentDelays(), syncs);
     private final BlockedLeader blocked = new BlockedLeader(100, slowness);
     private long nowNanos;
 

@@ -146,8 +146,7 @@ final class AdminOptions {
 
     /** Prints the problem of a comparison, after which the exit code is not 0. */
     void warn(GroupId group, StateComparison result, String remedy) {
-        incomplete = true;
-        spec.commandLine().getErr().println("jangada: In group " + group + ", " + result + remedy + ".");
+        fail("In group " + group + ", " + result + remedy);
     }
 
     /** Prints a sentence, or one line of JSON with these names and values. */

@@ -3,7 +3,7 @@ package io.jangada.node.observe;
 import java.util.Arrays;
 
 /** The mean delays of one kind in each of the last three seconds. Thread-safe. */
-public final class Delays {
+public final class RecentDelays {
     private static final long WINDOW_NANOS = 1_000_000_000;
     private static final long MAX_AGE_NANOS = 5 * WINDOW_NANOS;
 
