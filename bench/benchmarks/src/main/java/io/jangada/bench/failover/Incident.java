@@ -53,7 +53,11 @@ enum Incident {
         } finally {
             clients.stop();
         }
-        if (this == KILL || this == STOP) {
+        if (this == STUTTER) {
+            // A member that has limped takes no leadership for a minute, which would affect the next repetitions.
+            KILL.cause(members, leader, seconds);
+        }
+        if (this == KILL || this == STOP || this == STUTTER) {
             members.restart(leader);
         }
         return Impact.of(clients.calls(), startNanos, endNanos - TimeUnit.SECONDS.toNanos(seconds), endNanos);
