@@ -11,6 +11,7 @@ import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.NodeClosedException;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
@@ -44,6 +45,7 @@ class ComparisonsTest {
         int version = 1;
         int open;
         Runnable whileRead = () -> {};
+        Runnable whileTaken = () -> {};
 
         @Override
         public String apply(long index, long term, byte[] command) {
@@ -68,6 +70,7 @@ class ComparisonsTest {
 
         @Override
         public Optional<StateSnapshot> stateForDigest() {
+            whileTaken.run();
             byte[] state = bytes(version + " " + count);
             open++;
             return Optional.of(new StateSnapshot() {
@@ -249,6 +252,46 @@ class ComparisonsTest {
         };
         assertThat(compare(3).equal()).isEqualTo(ids(1, 2, 3));
         assertThat(count(2).count).isEqualTo(3);
+    }
+
+    @Test
+    void aDigestThatNeverEndsDelaysASnapshotOnlyForALimitedTime() {
+        start(3, 0);
+        await(group.node(1).takeSnapshot());
+        List<Long> received = new ArrayList<>();
+        count(2).whileRead = () -> {
+            count(2).whileRead = () -> {};
+            group.pass(310_000);
+            received.add(count(4).count);
+        };
+        addLearner(4, 1);
+        group.pass(1_000);
+
+        assertThat(received).containsExactly(1L);
+    }
+
+    @Test
+    void anExceptionInStateForDigestStopsNoMember() {
+        start(3, 0);
+        counts.values()
+                .forEach(count -> count.whileTaken = () -> {
+                    throw new IllegalStateException("busy");
+                });
+        assertThat(compare(1).missing()).isEqualTo(ids(1, 2, 3));
+
+        counts.values().forEach(count -> count.whileTaken = () -> {});
+        assertThat(compare(1).equal()).isEqualTo(ids(1, 2, 3));
+    }
+
+    @Test
+    void aDigestOfTheNextMarkDoesNotMakeARightMemberASuspect() {
+        start(3, 0);
+        count(3).count++;
+        assertThat(compare(1).suspects()).isEqualTo(ids(3));
+        group.redeliver(new StateNotice(NodeId.of(1), NodeId.of(2), StateNotice.Kind.DIGEST, 7, 1, 7));
+        group.pass(100);
+
+        assertThat(requireNonNull(status(2).divergence()).suspects()).isEqualTo(ids(3));
     }
 
     @Test

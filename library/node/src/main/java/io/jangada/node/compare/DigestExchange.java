@@ -11,10 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Exchanges the digests of the latest mark with all members. Only for the thread of the loop. */
 final class DigestExchange {
+    /** A member may need this many election timeouts longer than this node, and ten times its cost. */
+    private static final int SLOW_TIMEOUTS = 300;
+
     private record Answer(StateNotice notice, long atNanos) {}
 
     /** The latest answer of each member. It can arrive before this node has applied its mark. */
     private final Map<NodeId, Answer> answers = new HashMap<>();
+
+    /** The digests at the current mark. They stay if a member answers for another mark. */
+    private final Map<NodeId, Long> digests = new HashMap<>();
 
     private final LocalDigests local;
     private @Nullable AppliedMark mark;
@@ -22,6 +28,7 @@ final class DigestExchange {
     private boolean open;
     private long startNanos;
     private long queryAtNanos;
+    private long endNanos;
 
     DigestExchange(LocalDigests local) {
         this.local = local;
@@ -55,6 +62,7 @@ final class DigestExchange {
     /** Discards the digest of a replica that has left the group. */
     void forget(NodeId member) {
         answers.remove(member);
+        digests.remove(member);
     }
 
     /** Returns whether the applier has reached a mark that {@link #advance} has not seen. */
@@ -67,6 +75,7 @@ final class DigestExchange {
     StateComparison advance(Turn turn) {
         if (hasNewMark()) {
             mark = local.latest;
+            digests.clear();
             announced = Kind.COMPUTING;
             open = true;
             startNanos = turn.nowNanos();
@@ -78,16 +87,17 @@ final class DigestExchange {
         }
         if (announced != own.progress) {
             announced = own.progress;
+            endNanos = turn.nowNanos() + SLOW_TIMEOUTS * turn.electionNanos() + 10 * own.costNanos;
             turn.peers().forEach(peer -> answer(peer, own, turn));
         }
         List<NodeId> awaited =
                 turn.peers().stream().filter(peer -> isAwaited(peer, own, turn)).toList();
-        open &= announced == Kind.COMPUTING || !awaited.isEmpty();
+        open &= announced == Kind.COMPUTING || (!awaited.isEmpty() && turn.nowNanos() - endNanos < 0);
         if (open && turn.nowNanos() - queryAtNanos >= 0) {
             queryAtNanos = turn.retryAtNanos();
             awaited.forEach(peer -> turn.send(peer, Kind.DIGEST_QUERY, own.id, 0, 0));
         }
-        return announced == Kind.COMPUTING ? null : compare(own, turn);
+        return compare(own, turn);
     }
 
     private boolean isAwaited(NodeId peer, AppliedMark own, Turn turn) {
@@ -98,8 +108,7 @@ final class DigestExchange {
         return answer.notice.kind() == Kind.COMPUTING && turn.nowNanos() - answer.atNanos < turn.patienceNanos();
     }
 
-    private StateComparison compare(AppliedMark own, Turn turn) {
-        Map<NodeId, Long> digests = new HashMap<>();
+    private @Nullable StateComparison compare(AppliedMark own, Turn turn) {
         for (NodeId peer : turn.peers()) {
             Answer answer = answerOf(peer, own.id);
             if (answer != null && answer.notice.kind() == Kind.DIGEST && answer.notice.format() == local.format) {
@@ -109,6 +118,6 @@ final class DigestExchange {
         if (announced == Kind.DIGEST) {
             digests.put(turn.self(), own.digest);
         }
-        return Divergence.judge(own.index, turn.self(), turn.members(), digests);
+        return announced == Kind.COMPUTING ? null : Divergence.judge(own.index, turn.self(), turn.members(), digests);
     }
 }

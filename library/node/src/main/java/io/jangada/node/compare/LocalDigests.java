@@ -6,6 +6,8 @@ import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.node.thread.UserCalls;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -16,6 +18,16 @@ import org.jspecify.annotations.Nullable;
  * the result.
  */
 public final class LocalDigests {
+    private record Unreadable(Throwable cause) implements StateSnapshot {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            throw new IOException("StateMachine.stateForDigest threw an exception", cause);
+        }
+
+        @Override
+        public void close() {}
+    }
+
     final int version;
     final int format;
 
@@ -92,6 +104,9 @@ public final class LocalDigests {
         calls.begin("StateMachine.stateForDigest");
         try {
             return machine.stateForDigest();
+        } catch (Throwable e) {
+            // All members make this call at the same index, so a failure of the node would stop the group.
+            return Optional.of(new Unreadable(e));
         } finally {
             calls.end();
         }
