@@ -306,6 +306,9 @@ record AdminActions(
         try (InputStream backup = new BufferedInputStream(Files.newInputStream(file))) {
             environment.restore(node, backup);
         }
+        if (node.status().divergence() != null) {
+            compared(node); // Only a comparison clears the suspects.
+        }
         return DONE;
     }
 

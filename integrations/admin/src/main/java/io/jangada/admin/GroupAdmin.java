@@ -118,8 +118,8 @@ public final class GroupAdmin {
     }
 
     /**
-     * Returns a problem for each member of these groups whose replica is missing, has stopped, has no leader or cannot
-     * be reached. Waits up to ten seconds if elections can end all problems.
+     * Returns a problem for each member of these groups whose replica is missing, is a suspect, has stopped, has no
+     * leader or cannot be reached. Waits up to ten seconds if elections can end all problems.
      */
     public List<AdminException> check(Predicate<GroupId> groups) {
         for (long begin = environment.nanoTime(); ; environment.pause()) {

@@ -79,6 +79,9 @@ final class ReplicaCheck {
             return Optional.of(new AdminException(
                     member + " has no replica. Repeat an unfinished creation or removal, or " + replace + newDisk,
                     false));
+        } else if (replica.divergence() != null) {
+            return Optional.of(new AdminException(
+                    member + " is a suspect: " + replica.divergence() + " with 'jangada group rebuild'", false));
         } else if (replica.role().equals("FAILED") || replica.role().equals("STOPPED")) {
             return Optional.of(new AdminException(
                     member + " is " + replica.role() + ". Its log has the cause. Correct that and restart it, or "

@@ -134,4 +134,19 @@ final class RebuildSimulationTest {
             hosts.requireHealed();
         }
     }
+
+    @Test
+    void theCheckReportsSuspectsUntilARollback(@TempDir Path folder) {
+        try (Hosts hosts = new Hosts(1, 2)) {
+            hosts.admin.download(GROUP, folder.resolve("backup"));
+            hosts.spoil(2);
+            hosts.admin.compare(GROUP);
+            assertThat(hosts.admin.check(GROUP::equals)).isNotEmpty().allMatch(problem -> problem.toString()
+                    .contains("group rebuild"));
+
+            hosts.admin.rollBack(GROUP, folder.resolve("backup"));
+            assertThat(hosts.admin.check(GROUP::equals)).isEmpty();
+            hosts.requireHealed();
+        }
+    }
 }

@@ -45,8 +45,6 @@ public final class GroupCommand implements Runnable {
     private static final String SUFFIX = ".snapshot";
     private static final String ON = "Ids of the hosts that get a replica, separated by commas.";
 
-    private static final String REBUILD = " with 'jangada group rebuild'";
-
     private enum Role {
         VOTER,
         LEARNER
@@ -74,9 +72,6 @@ public final class GroupCommand implements Runnable {
             for (HostReport host : admin.hosts(options::warn)) {
                 for (HostReport.Replica each : host.replicas()) {
                     Membership members = each.members().membership();
-                    if (each.divergence() != null) {
-                        options.warn(each.group(), each.divergence(), REBUILD);
-                    }
                     rows.computeIfAbsent(each.group(), group -> new ArrayList<>())
                             .add(List.of(
                                     each.group(),
@@ -229,7 +224,7 @@ public final class GroupCommand implements Runnable {
                     List.of("group", "index", "equal", "suspects", "missing"),
                     List.of(List.of(group, result.index(), result.equal(), result.suspects(), result.missing())));
             if (!result.suspects().isEmpty()) {
-                options.warn(group, result, REBUILD);
+                options.warn(group, result, " with 'jangada group rebuild'");
             } else if (!result.missing().isEmpty()) {
                 options.warn(
                         group,
