@@ -199,6 +199,21 @@ class ComparisonsTest {
         assertThat(status(1).health()).isEqualTo(Health.FAILED);
     }
 
+    @Test
+    void aLaterSnapshotNeedsItsOwnComparison() {
+        start(3, 0);
+        await(group.node(1).takeSnapshot());
+        addLearner(4, 1);
+        group.pass(10_000);
+        count(1).count = 100;
+        write(1);
+        await(group.node(1).takeSnapshot());
+        addLearner(5, 1);
+        group.pass(10_000);
+
+        assertThat(count(5).count).isEqualTo(2);
+    }
+
     private void leaveThirdBehindASnapshot() {
         group.cutOff.add(NodeId.of(3));
         write(30);
@@ -329,5 +344,21 @@ class ComparisonsTest {
         start(3, 0);
         requireNonNull(group.receivers.get(NodeId.of(1))).peerConnected(NodeId.of(3), 0, Set.of());
         assertThat(await(group.node(1).lowestStateMachineVersion())).isZero();
+    }
+
+    @Test
+    void theVersionFromAnEarlierCallDoesNotCount() {
+        start(5, 0);
+        group.cutOff.add(NodeId.of(3));
+        CompletableFuture<Integer> earlier = group.node(1).lowestStateMachineVersion();
+        group.pass(100);
+        group.cutOff.add(NodeId.of(2));
+        restart(2, 0);
+        CompletableFuture<Integer> later = group.node(1).lowestStateMachineVersion();
+        group.pass(100);
+        group.cutOff.remove(NodeId.of(3));
+
+        assertThat(await(earlier)).isOne();
+        assertThat(await(later)).isZero();
     }
 }

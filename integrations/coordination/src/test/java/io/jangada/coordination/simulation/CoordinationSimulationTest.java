@@ -166,4 +166,23 @@ final class CoordinationSimulationTest {
         run(group, 10 * SECOND);
         assertThat(heard).containsExactly("current");
     }
+
+    @Test
+    void anOutageDoesNotEndTheWaitOfANewGroup() {
+        VirtualGroup group = new VirtualGroup(1);
+        group.newGroupWait = Duration.ofMinutes(1);
+        start(group);
+        ClientTimes times = new ClientTimes(group.newGroupWait, Duration.ofSeconds(1), Duration.ZERO);
+        VirtualInstance remote = new VirtualInstance(group, 4, new VirtualProcess(group.time, 1, true), times, ledger);
+        Claim claim = remote.claim("lock", 1, true).claim();
+        run(group, SECOND);
+        group.isolated.add(4);
+        run(group, 25 * SECOND);
+        group.isolated.clear();
+
+        run(group, 20 * SECOND);
+        assertThat(claim.isValid()).isFalse();
+        run(group, 20 * SECOND);
+        assertThat(claim.isValid()).isTrue();
+    }
 }
