@@ -119,7 +119,7 @@ final class MemberDirectory {
         InetSocketAddress address;
         try {
             address = config.addresses().read(text);
-        } catch (Throwable e) {
+        } catch (Exception e) {
             logUnreadable(node, text, ": " + TransportContext.describe(e));
             return null;
         }
@@ -168,7 +168,7 @@ final class MemberDirectory {
         List<InetSocketAddress> all = new ArrayList<>(member.others());
         try {
             all.addAll(0, config.addresses().readAlternatives(member.text()));
-        } catch (Throwable e) {
+        } catch (Exception e) {
             logUnreadable(node, member.text(), ": " + TransportContext.describe(e));
         }
         return all;

@@ -113,7 +113,11 @@ public record Lineage(Stage stage, MembershipAt latest) {
      * The earlier entries can be from before a change of all members, or of the identity.
      */
     public boolean precedesAddition(NodeId node, long incarnation, Lineage other) {
-        return !members().isMember(node) && other.members().infoOf(node).incarnation() == incarnation;
+        boolean namesEarlierReplica =
+                ReplicaIncarnation.generationOf(members().infoOf(node).incarnation())
+                        < ReplicaIncarnation.generationOf(incarnation);
+        return (!members().isMember(node) || namesEarlierReplica)
+                && other.members().infoOf(node).incarnation() == incarnation;
     }
 
     private long folderOf(NodeId node) {

@@ -10,7 +10,9 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.ReplicaIncarnation;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,5 +80,21 @@ class LineageTest {
         assertThat(lineage("IDENTIFIED 1 7 " + own)
                         .precedesAddition(NodeId.of(3), 3, lineage("IDENTIFIED 9 8 " + other)))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void aReturnedReplicaAcceptsItsGroupWhileItsLogNamesOnlyTheEarlierReplica() {
+        NodeId self = NodeId.of(6);
+        long returned = ReplicaIncarnation.of(77, 1);
+        LongFunction<Lineage> naming = incarnation -> new Lineage(
+                Stage.STARTED,
+                new MembershipAt(1, Membership.ofVoters(Map.of(self, new MemberInfo("", 0, incarnation)))));
+
+        assertThat(naming.apply(77).precedesAddition(self, returned, naming.apply(returned)))
+                .isTrue();
+        assertThat(naming.apply(77).precedesAddition(self, returned, naming.apply(77)))
+                .isFalse();
+        assertThat(naming.apply(returned).precedesAddition(self, returned, naming.apply(returned)))
+                .isFalse();
     }
 }

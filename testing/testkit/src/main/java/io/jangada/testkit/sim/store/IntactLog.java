@@ -30,6 +30,9 @@ public final class IntactLog {
     private final NodeDisk disk;
     private final SimWorld world;
     private String segment;
+
+    /** The recovered segment if an interrupted write has lost a record before an intact one. It is not checked. */
+    private final String interrupted;
     /** The offset of the last checked record. The next check starts with it, because a write can share its block. */
     private int checkedAt = FIRST_RECORD_AT;
 
@@ -45,6 +48,18 @@ public final class IntactLog {
                 checkedAt = at;
             }
         }
+        interrupted = !isComplete(bytes) && hasLaterRecord(bytes) ? segment : "";
+    }
+
+    private boolean hasLaterRecord(ByteBuffer bytes) {
+        for (int at = checkedAt; at < bytes.limit() - HEADER_BYTES; at += Long.BYTES) {
+            if (isIntact(bytes, at)
+                    && (!isIntact(bytes, checkedAt)
+                            || bytes.getLong(at + SEQUENCE_AT) > bytes.getLong(checkedAt + SEQUENCE_AT))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Checks that recovery has reported at most an interrupted write. */
@@ -72,6 +87,7 @@ public final class IntactLog {
                     checkedAt = FIRST_RECORD_AT;
                 }
                 if (file.equals(segment)
+                        && !file.equals(interrupted)
                         && !isComplete(ByteBuffer.wrap(disk.logFolder().contents(file)))) {
                     report(node, file + " lacks a record, mark or table at or after offset " + checkedAt, world);
                 }
