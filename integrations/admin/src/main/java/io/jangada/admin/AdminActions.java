@@ -27,8 +27,11 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -141,7 +144,7 @@ record AdminActions(
             case RESUME -> resume();
             case SNAPSHOT -> snapshot(node(group));
             case CHECK_RESTORE -> checkRestore(node(group), 0);
-            case RESTORE -> receive(request, connection, file -> restore(request, file));
+            case RESTORE -> restore(request, connection);
             case DOWNLOAD -> node(group).exportSnapshot(snapshot(compared(node(group))));
             case CHECK_CREATE -> checkCreate(group, request.number());
             case CREATE -> create(request, connection);
@@ -287,7 +290,15 @@ record AdminActions(
         if (request.number() < 0) {
             return start(builder);
         }
-        return receive(request, connection, file -> start(builder.initialState(file)));
+        Path file = Files.createTempFile("jangada-backup", null);
+        try {
+            try (OutputStream out = Files.newOutputStream(file)) {
+                receive(request, connection, out);
+            }
+            return start(builder.initialState(file));
+        } finally {
+            Files.delete(file);
+        }
     }
 
     private static String checkRestore(RaftNode<?> node, long identity) {
@@ -300,34 +311,28 @@ record AdminActions(
         return DONE;
     }
 
-    private String restore(Request request, Path file) throws IOException {
-        RaftNode<?> node = node(request.group());
-        checkRestore(node, request.guardOrNone().ifIdentity());
-        try (InputStream backup = new BufferedInputStream(Files.newInputStream(file))) {
-            environment.restore(node, backup);
+    private String restore(Request request, AdminConnection connection) throws IOException {
+        // The operating system deletes this file even if the process is killed.
+        try (FileChannel file = FileChannel.open(
+                Files.createTempFile("jangada-backup", null),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE)) {
+            receive(request, connection, Channels.newOutputStream(file));
+            RaftNode<?> node = node(request.group());
+            checkRestore(node, request.guardOrNone().ifIdentity());
+            environment.restore(node, new BufferedInputStream(Channels.newInputStream(file.position(0))));
+            if (node.status().divergence() != null) {
+                compared(node); // Only a comparison clears the suspects.
+            }
+            return DONE;
         }
-        if (node.status().divergence() != null) {
-            compared(node); // Only a comparison clears the suspects.
-        }
-        return DONE;
-    }
-
-    private interface Upload {
-        String use(Path file) throws IOException;
     }
 
     /** Stores the backup of a request first, so that a slow caller does not block the group. */
-    private static String receive(Request request, AdminConnection connection, Upload upload) throws IOException {
-        Path file = Files.createTempFile("jangada-backup", null);
-        try {
-            try (OutputStream out = Files.newOutputStream(file)) {
-                long unused = connection.copy(connection.in(), out, request.number());
-            }
-            connection.allow(LONG_CALL);
-            return upload.use(file);
-        } finally {
-            Files.delete(file);
-        }
+    private static void receive(Request request, AdminConnection connection, OutputStream file) throws IOException {
+        long unused = connection.copy(connection.in(), file, request.number());
+        connection.allow(LONG_CALL);
     }
 
     private String join(GroupId group) throws IOException {

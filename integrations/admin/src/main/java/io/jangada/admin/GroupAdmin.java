@@ -119,7 +119,7 @@ public final class GroupAdmin {
 
     /**
      * Returns a problem for each member of these groups whose replica is missing, is a suspect, has stopped, has no
-     * leader or cannot be reached. Waits up to ten seconds if elections can end all problems.
+     * leader, is joining or cannot be reached. Waits up to ten seconds if elections can end all problems.
      */
     public List<AdminException> check(Predicate<GroupId> groups) {
         for (long begin = environment.nanoTime(); ; environment.pause()) {
@@ -201,13 +201,17 @@ public final class GroupAdmin {
                     "Cannot download the backup to " + file + ": it exists. Choose another name, or delete it", false);
         }
         Request request = Request.of(Action.DOWNLOAD, group);
-        environment.repeat(
-                BRIEFLY,
-                () -> calls.call(
-                        survey(group).holders().get(0).endpoint(),
-                        request,
-                        null,
-                        backup -> BackupFiles.store(backup, file)));
+        try {
+            environment.repeat(
+                    BRIEFLY,
+                    () -> calls.call(
+                            survey(group).holders().get(0).endpoint(),
+                            request,
+                            null,
+                            backup -> BackupFiles.store(backup, file)));
+        } catch (AdminException e) {
+            throw new AdminException("Cannot save group " + group + ": " + e.getMessage(), e.safeToRetry());
+        }
     }
 
     /**

@@ -254,11 +254,7 @@ record GroupSurvey(
     /** Starts an empty replica on a host that is no member. */
     void prepare(NodeId id, MembershipAt members) {
         HostReport target = host(id);
-        long stateBytes = holders().stream()
-                .mapToLong(host -> host.replica(group).orElseThrow().snapshotBytes())
-                .max()
-                .orElse(0);
-        requireSpace(id, target.usableBytes(), COPIES * stateBytes);
+        requireSpace(target);
         if (!replicaOn(id)
                 .map(replica -> replica.role().equals("JOINING") && replica.term() == 0)
                 .orElse(false)) {
@@ -274,6 +270,14 @@ record GroupSurvey(
     void renewLearner(NodeId id, MembershipAt members) {
         delete(id, members);
         calls.call(host(id).endpoint(), Request.of(Action.JOIN, group));
+    }
+
+    void requireSpace(HostReport target) {
+        long stateBytes = holders().stream()
+                .mapToLong(host -> host.replica(group).orElseThrow().snapshotBytes())
+                .max()
+                .orElse(0);
+        requireSpace(target.id(), target.usableBytes(), COPIES * stateBytes);
     }
 
     static void requireSpace(NodeId host, long usableBytes, long neededBytes) {

@@ -44,7 +44,9 @@ final class ReplicaCheck {
             unrelated(group, replicas.values()).ifPresent(problems::add);
             for (NodeId id : members.isNone() ? replicas.keySet() : members.members()) {
                 if (survey.hosts().containsKey(id)) {
-                    problemOf(group, id, replicas.get(id)).ifPresent(problems::add);
+                    problemOf(group, id, replicas.get(id))
+                            .or(() -> joining(id, replicas.get(id)))
+                            .ifPresent(problems::add);
                 } else {
                     unseen.add(id);
                 }
@@ -52,9 +54,19 @@ final class ReplicaCheck {
         });
         unseen.forEach(id -> problems.add(new AdminException(
                 "Cannot check host " + id + ": it is a member, but no endpoint answers for it."
-                        + " Name its endpoint. If it is lost, evacuate it",
+                        + (survey.failures().isEmpty() ? " Name its endpoint." : " Check that it runs.")
+                        + " If it is lost, evacuate it",
                 false)));
         return problems;
+    }
+
+    private static Optional<AdminException> joining(NodeId id, @Nullable Replica replica) {
+        return Optional.ofNullable(replica)
+                .filter(each -> each.role().equals("JOINING"))
+                .map(each -> new AdminException(
+                        "Member " + id + " of group " + each.group() + " is JOINING: it has not received the state."
+                                + " If that lasts, check its log and its disk space",
+                        true));
     }
 
     static Optional<AdminException> unrelated(GroupId group, Collection<Replica> replicas) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Replaces the replica of one member by a copy of the others. It deletes only the replica of a learner, and the member
@@ -26,6 +27,7 @@ record ReplicaRebuild(AdminEnvironment environment, Supplier<GroupSurvey> survey
         try {
             change(new MembershipStep.Demote(host), timeout);
             MembershipAt before = environment.repeat(GroupAdmin.BRIEFLY, this::replace);
+            ReplicaCheck.awaitWorking(environment, surveys, host, 0, timeout);
             environment.repeat(timeout, () -> checkNew(before));
             if (voter) {
                 change(new MembershipStep.Promote(host), timeout);
@@ -80,6 +82,11 @@ record ReplicaRebuild(AdminEnvironment environment, Supplier<GroupSurvey> survey
                 members.isMember(host) && !members.infoOf(host).isWitness(),
                 false,
                 "it is a witness or no member. The members are " + members.members());
+        // An interrupted rebuild leaves only a learner without a replica.
+        if (members.isVoter(host) && survey.replicaOn(host).isEmpty()) {
+            ReplicaCheck.requireWorking(survey, host, 0);
+        }
+        survey.requireSpace(survey.host(host));
         List<NodeId> others =
                 members.voters().stream().filter(id -> !id.equals(host)).toList();
         List<NodeId> working = others.stream()
@@ -90,13 +97,22 @@ record ReplicaRebuild(AdminEnvironment environment, Supplier<GroupSurvey> survey
         require(
                 source.isPresent() && working.size() > others.size() / 2,
                 true,
-                "the group needs it, because of the other voters " + others + ", only " + working
+                "the group needs it for a quorum. The other voters are " + others + ", and only " + working
                         + " work. Repair the others first");
         StateComparison result = compareAt(survey, source.orElseThrow());
         Set<NodeId> wrong = new TreeSet<>(result.suspects());
         wrong.removeIf(
                 id -> id.equals(host) || (!result.decided() && result.equal().contains(id)));
-        require(wrong.isEmpty(), false, result + ". First rebuild or remove the other wrong members");
+        require(
+                wrong.isEmpty(),
+                false,
+                "the members " + wrong + " differ from " + (result.decided() ? "the majority" : result.equal())
+                        + ". If they are wrong too, run "
+                        + wrong.stream()
+                                .map(id -> "'jangada group remove-member " + survey.group() + " " + id + "', ")
+                                .collect(Collectors.joining())
+                        + "repeat the rebuild with --trust-others, and add them again with 'add-member'."
+                        + " If one of them is right, remove the members that differ from it instead");
         require(
                 trustOthers || result.decided() || result.equal().contains(host),
                 false,
@@ -131,7 +147,7 @@ record ReplicaRebuild(AdminEnvironment environment, Supplier<GroupSurvey> survey
                                 .infoOf(host)
                                 .equals(before.membership().infoOf(host)),
                 true,
-                "the new replica has not caught up. Allow more time");
+                "the new replica has not caught up. Check its log and its disk space, or allow more time");
         StateComparison result = compareAt(survey, host);
         require(!result.suspects().contains(host), false, result.toString());
         return result;

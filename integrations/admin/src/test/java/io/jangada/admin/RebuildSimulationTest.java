@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
@@ -14,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +116,9 @@ final class RebuildSimulationTest {
                     .hasMessageContaining("the group needs it");
             assertThat(requireNonNull(three.all.get(2).running()).status().divergences())
                     .containsOnlyKeys(GROUP);
+            assertThat(three.admin.check(GROUP::equals).toString())
+                    .contains("group rebuild")
+                    .doesNotContain("restart");
             three.admin.rebuild(GROUP, wrong, true, false);
             three.requireHealed();
         }
@@ -124,9 +131,9 @@ final class RebuildSimulationTest {
             NodeId second = hosts.spoil(2);
             NodeId third = hosts.spoil(3);
             assertThatThrownBy(() -> admin.download(GROUP, folder.resolve("backup")))
-                    .hasMessageContaining("no majority agrees");
+                    .hasMessageContainingAll("group 7", "no majority agrees");
             assertThatThrownBy(() -> admin.rebuild(GROUP, second, true, true))
-                    .hasMessageContaining("remove the other wrong");
+                    .hasMessageContainingAll("remove-member 7 3", "--trust-others", "add-member");
             admin.changeMembership(GROUP, MembershipChange.of(new MembershipStep.Remove(third)));
             assertThatThrownBy(() -> admin.rebuild(GROUP, second, true, false)).hasMessageContaining("--trust-others");
             admin.rebuild(GROUP, second, true, true);
@@ -147,6 +154,33 @@ final class RebuildSimulationTest {
             hosts.admin.rollBack(GROUP, folder.resolve("backup"));
             assertThat(hosts.admin.check(GROUP::equals)).isEmpty();
             hosts.requireHealed();
+        }
+    }
+
+    @Test
+    void aRebuildWithoutSpaceChangesNothing() {
+        try (Hosts hosts = new Hosts(1, 3)) {
+            hosts.all.get(2).setCapacity(1 << 20);
+            assertThatThrownBy(() -> hosts.admin.rebuild(GROUP, NodeId.of(3), true, false))
+                    .hasMessageContaining("too little space");
+            assertThat(hosts.admin.members(GROUP).membership().voters()).hasSize(3);
+        }
+    }
+
+    @Test
+    void theCheckReportsAMemberThatIsStillJoining() {
+        try (Hosts hosts = new Hosts(1, 2)) {
+            List<HostReport> reports = hosts.admin.hosts(silent -> {});
+            NodeId first = NodeId.of(1);
+            NodeId second = NodeId.of(2);
+            HostReport.Replica joining = new HostReport.Replica(
+                    GROUP, "JOINING", first, 1, new MembershipAt(0, Membership.NONE), 0, 0, 0, 0);
+            Map<NodeId, HostReport> stuck = Map.of(
+                    first, reports.get(0), second, new HostReport("", second, "", null, false, 0, List.of(joining)));
+            GroupSurvey survey = new GroupSurvey(
+                    new AdminCalls(AdminEnvironment.SYSTEM, null), GROUP, new TreeMap<>(stuck), List.of());
+            assertThat(ReplicaCheck.problems(survey, GROUP::equals).toString())
+                    .contains("Member 2 of group 7 is JOINING");
         }
     }
 }

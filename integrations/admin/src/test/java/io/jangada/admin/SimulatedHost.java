@@ -102,6 +102,10 @@ final class SimulatedHost {
         }
     }
 
+    void setCapacity(long bytes) {
+        disks.values().forEach(disk -> disk.setCapacity(bytes));
+    }
+
     /** Cuts the power, and restarts the host later. */
     void crash() {
         if (run != null) {

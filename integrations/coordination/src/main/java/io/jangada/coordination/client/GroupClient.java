@@ -195,7 +195,7 @@ public final class GroupClient {
             if (!held.isEmpty()) {
                 LoggerFactory.getLogger(GroupClient.class)
                         .warn(
-                                "The instance closes under {} holders, such as that of"
+                                "The instance closes while resources are held ({} in all), such as"
                                         + " {}. Release them earlier, or raise gracePeriod",
                                 held.size(),
                                 held.get(0).resource);

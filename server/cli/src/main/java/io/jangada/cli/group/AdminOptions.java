@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -137,6 +138,17 @@ final class AdminOptions {
     /** Prints a failure, after which the exit code is not 0. */
     void warn(AdminException failure) {
         fail(String.valueOf(failure.getMessage()));
+    }
+
+    /** Prints the problems of groups and keeps the exit code, because a repeated rollback discards commands. */
+    void checkAfterRollback(GroupAdmin admin, Predicate<GroupId> groups) {
+        List<AdminException> found;
+        try {
+            found = admin.check(groups);
+        } catch (AdminException e) {
+            found = List.of(e);
+        }
+        found.forEach(each -> spec.commandLine().getErr().println("jangada: warning: " + each.getMessage() + "."));
     }
 
     void fail(String problem) {

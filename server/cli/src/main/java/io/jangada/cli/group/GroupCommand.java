@@ -6,6 +6,7 @@ import io.jangada.admin.ReplicaMove;
 import io.jangada.api.GroupId;
 import io.jangada.api.StateComparison;
 import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.FirstIdentity;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -14,7 +15,9 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.server.config.ConfigException;
+import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,10 +42,12 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         description = {
             "Administers the groups of programs that use the library and run an AdminServer.",
-            "%nIds are hexadecimal. A single node has group 1. After a failure, repeat the command.%n"
+            "%nIds are hexadecimal. A single node has group 1.",
+            "After a failure, repeat the command, unless it is rollback.%n"
         })
 public final class GroupCommand implements Runnable {
     private static final String SUFFIX = ".snapshot";
+    private static final String BACKUP_NAME = "[1-9a-f][0-9a-f]{0,15}\\" + SUFFIX;
     private static final String ON = "Ids of the hosts that get a replica, separated by commas.";
 
     private enum Role {
@@ -220,9 +225,11 @@ public final class GroupCommand implements Runnable {
             @Mixin AdminOptions options) {
         return options.run(admin -> {
             StateComparison result = admin.compare(group);
+            List<NodeId> equal =
+                    result.equal().size() == 1 && !result.suspects().isEmpty() ? List.of() : result.equal();
             options.print(
                     List.of("group", "index", "equal", "suspects", "missing"),
-                    List.of(List.of(group, result.index(), result.equal(), result.suspects(), result.missing())));
+                    List.of(List.of(group, result.index(), equal, result.suspects(), result.missing())));
             if (!result.suspects().isEmpty()) {
                 options.warn(group, result, " with 'jangada group rebuild'");
             } else if (!result.missing().isEmpty()) {
@@ -324,14 +331,41 @@ public final class GroupCommand implements Runnable {
             @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
             @Parameters(paramLabel = "FILE", description = "The backup.") Path backup,
             @Option(names = "--yes", description = "Confirm the loss of the current state.") boolean confirmed,
+            @Option(names = "--other-group", description = "Accept the backup of another group.") boolean otherGroup,
             @Mixin AdminOptions options) {
         if (!confirmed) {
             throw new ConfigException("This replaces all data of group " + group + ". Add --yes to confirm that.");
         }
         return options.run(admin -> {
-            rollBack(admin, group, backup, options);
-            admin.check(group::equals).forEach(options::warn);
+            try {
+                if (!otherGroup
+                        && isOfOtherGroup(backup, group, admin.members(group).membership())) {
+                    options.fail("Group " + group + " is unchanged: the name or the content of " + backup
+                            + " shows another group, or an earlier one with this id. Check the file, or add"
+                            + " --other-group");
+                    return;
+                }
+                rollBack(admin, group, backup, options);
+                options.checkAfterRollback(admin, group::equals);
+            } catch (IOException e) {
+                options.fail(FileErrors.explained("Cannot use the backup " + backup + ": " + e.getMessage(), e));
+            }
         });
+    }
+
+    /**
+     * A backup has no group id, and groups that start empty on the same hosts share an identity. So the name counts.
+     */
+    private static boolean isOfOtherGroup(Path backup, GroupId group, Membership members) throws IOException {
+        String name = String.valueOf(backup.getFileName());
+        try (InputStream in = Files.newInputStream(backup)) {
+            SnapshotMeta meta = PortableSnapshot.open(in).meta();
+            long source = meta.membership().membership().identity();
+            return (name.matches(BACKUP_NAME) && !name.equals(group + SUFFIX))
+                    || (source != 0
+                            && source != members.identity()
+                            && FirstIdentity.of(meta, group, members.members()) != members.identity());
+        }
     }
 
     static void rollBack(GroupAdmin admin, GroupId group, Path backup, AdminOptions options) {
@@ -360,7 +394,7 @@ public final class GroupCommand implements Runnable {
                             ? FileErrors.explained("Cannot read " + folder, e) + "."
                             : "Cannot read " + folder + ": it does not exist. Correct the path.");
         }
-        if (names.isEmpty() || !names.stream().allMatch(name -> name.matches("[1-9a-f][0-9a-f]{0,15}\\" + SUFFIX))) {
+        if (names.isEmpty() || !names.stream().allMatch(name -> name.matches(BACKUP_NAME))) {
             throw new ConfigException("Cannot restore " + folder + ": it must have files named GROUP" + SUFFIX
                     + ", as 'jangada group backup' writes them.");
         }

@@ -1,5 +1,6 @@
 package io.jangada.cli.group;
 
+import io.jangada.admin.AdminException;
 import io.jangada.admin.GroupAdmin;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.FileErrors;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +28,9 @@ final class GroupCreation {
     /** The replicas of each group before the command, with the members that they know. */
     private final Map<GroupId, Map<NodeId, Membership>> before = new HashMap<>();
 
+    private final Set<GroupId> rolledBack = new HashSet<>();
     private int changed;
+    private int kept;
 
     GroupCreation(GroupAdmin admin, List<NodeId> hosts, AdminOptions options) {
         this.admin = admin;
@@ -47,6 +51,7 @@ final class GroupCreation {
         boolean created = !replicas.keySet().containsAll(hosts)
                 && replicas.values().stream().allMatch(members -> members.isNone() || isOnHosts(members));
         changed += created ? 1 : 0;
+        kept += created ? 0 : 1;
         String unchanged =
                 "Group " + group + " exists and is unchanged" + (backup == null ? "" : advice(group, backup));
         options.print(
@@ -68,8 +73,18 @@ final class GroupCreation {
             }
         }));
         options.print(
-                "Restored groups: " + changed + " of " + backups.size(), "restored", changed, "groups", backups.size());
-        admin.check(backups::containsKey).forEach(options::warn);
+                "Restored groups: " + changed + " of " + backups.size() + (kept == 0 ? "" : ", unchanged: " + kept),
+                "restored",
+                changed,
+                "unchanged",
+                kept,
+                "groups",
+                backups.size());
+        options.checkAfterRollback(admin, rolledBack::contains);
+        if (rolledBack.size() < backups.size()) {
+            admin.check(group -> backups.containsKey(group) && !rolledBack.contains(group))
+                    .forEach(options::warn);
+        }
     }
 
     /** Rolls back only the group from which the backup was taken, and only once, so that a repetition is harmless. */
@@ -91,8 +106,15 @@ final class GroupCreation {
             options.fail("Group " + group + " is unchanged: its members are not " + hosts + advice(group, backup));
         } else {
             PrivateFiles.createFolders(replaced);
-            GroupCommand.save(admin, group, previous, options);
+            try {
+                GroupCommand.save(admin, group, previous, options);
+            } catch (AdminException e) {
+                options.fail(e.getMessage() + ". Group " + group + " is unchanged" + advice(group, backup)
+                        + ", which saves nothing");
+                return;
+            }
             GroupCommand.rollBack(admin, group, backup, options);
+            rolledBack.add(group);
             changed++;
         }
     }

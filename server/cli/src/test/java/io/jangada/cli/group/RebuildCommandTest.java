@@ -81,6 +81,7 @@ final class RebuildCommandTest {
             });
             assertThat(run(1, "group compare 7")).contains("[1, 2] differ", "group rebuild");
             named.await();
+            assertThat(run(1, "group compare 7 -w json")).contains("\"equal\":[]");
             assertThat(run(1, "group list")).contains("[1, 2] differ");
             assertThat(run(1, "group rebuild 7 2")).contains("--trust-others");
             Gauge diverged = registry.get("jangada.diverged").tag("member", "2").gauge();

@@ -12,10 +12,12 @@ import io.jangada.cli.Main;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.FreePorts;
 import io.jangada.storage.PortableSnapshot;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -43,6 +46,9 @@ final class VerdictTest {
 
     /** Pairs such as "3/1": the state machine of group 1 fails on host 3. */
     private final Set<String> broken = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean commandsDiverge;
+    private volatile Runnable duringRestore = () -> {};
 
     VerdictTest(@TempDir Path folder) {
         this.folder = folder;
@@ -70,8 +76,16 @@ final class VerdictTest {
         }
 
         @Override
+        public Optional<StateSnapshot> stateForDigest() {
+            return commandsDiverge
+                    ? Optional.of(StateSnapshot.of(name.repeat(count).getBytes(StandardCharsets.UTF_8)))
+                    : Optional.empty();
+        }
+
+        @Override
         public void restore(long index, long term, InputStream state) throws IOException {
             count = state.readAllBytes().length;
+            duringRestore.run();
         }
     }
 
@@ -201,7 +215,7 @@ final class VerdictTest {
         assertThat(count(1, 2)).isEqualTo(1);
         assertThat(count(1, 7)).isEqualTo(41);
         assertThat(run(1, restore))
-                .contains("Group 7 exists and is unchanged", "0 of 3")
+                .contains("Group 7 exists and is unchanged", "0 of 3, unchanged: 1")
                 .doesNotContain("Created");
         run(2, "group rollback 7 " + backup);
         run(1, "group rollback 7 " + monday.resolve("1.snapshot") + " --yes");
@@ -221,5 +235,76 @@ final class VerdictTest {
         run(0, "group add-member 1 2 --learner");
         assertThat(run(1, "group move 1 --from 2 --to 3")).contains("Member 3 of group 1 is FAILED");
         assertThat(requireNonNull(hosts.get(2)).groups()).hasSize(1);
+    }
+
+    @Test
+    void aRollbackNeedsAFlagForTheBackupOfAnotherGroup() throws IOException {
+        start(1, 2);
+        run(0, "group create 7 --on 1");
+        run(0, "group create 2a --on 1");
+        run(0, "group create 3 --on 2");
+        count(1, 7);
+        run(0, "group backup " + folder);
+        Path renamed = Files.move(folder.resolve("3.snapshot"), folder.resolve("renamed"));
+        for (Path file : List.of(folder.resolve("2a.snapshot"), renamed)) {
+            assertThat(run(1, "group rollback 7 " + file + " --yes")).contains("--other-group");
+        }
+        assertThat(count(1, 7)).isEqualTo(2);
+        run(0, "group rollback 7 " + renamed + " --yes --other-group");
+        assertThat(count(1, 7)).isEqualTo(1);
+    }
+
+    @Test
+    void aRollbackOnlyWarnsOfAnUnreachableHost() throws IOException {
+        start(1, 2);
+        run(0, "group create 7 --on 1");
+        run(0, "group add-member 7 2 --learner");
+        run(0, "group backup " + folder);
+        requireNonNull(servers.get(2)).close();
+        for (String line :
+                List.of("rollback 7 " + folder.resolve("7.snapshot") + " --yes", "restore " + folder + " --on 1,2")) {
+            assertThat(run(0, "group " + line))
+                    .contains("warning: Cannot check host 2")
+                    .doesNotContain("Name its");
+            assertThat(count(1, 7)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aRollbackHasNoTemporaryFileThatAKillCouldLeave() throws IOException {
+        start(1);
+        run(0, "group create 7 --on 1");
+        Path backup = folder.resolve("backup");
+        PortableSnapshot.write(StateSnapshot.of(new byte[54_321]), backup);
+        long bytes = Files.size(backup);
+        CompletableFuture<File[]> copies = new CompletableFuture<>();
+        duringRestore = () -> copies.complete(new File(System.getProperty("java.io.tmpdir"))
+                .listFiles(file -> file.getName().startsWith("jangada-backup") && file.length() == bytes));
+        run(0, "group rollback 7 " + backup + " --yes");
+        assertThat(copies.join()).isEmpty();
+    }
+
+    @Test
+    void aRebuildOnANewDiskFailsWithTheAdviceOfTheList() throws IOException {
+        start(1, 2, 3);
+        run(0, "group create 1 --on 1,2,3");
+        count(3, 1);
+        stop(3);
+        start(3);
+        assertThat(run(1, "group rebuild 1 3 --trust-others"))
+                .contains("has no replica", "new disk")
+                .doesNotContain("may be a learner");
+    }
+
+    @Test
+    void aRestoreThatCannotSaveTheGroupAdvisesARollback() throws IOException {
+        commandsDiverge = true;
+        start(1, 2);
+        run(0, "group create 7 --on 1,2");
+        run(0, "group backup " + folder);
+        count(1, 7);
+        assertThat(run(1, "group restore " + folder + " --on 1,2")).contains("no majority", "group rollback 7");
+        run(0, "group rollback 7 " + folder.resolve("7.snapshot") + " --yes");
+        run(0, "group compare 7");
     }
 }
