@@ -35,6 +35,10 @@ final class SuspectGauges implements Consumer<NodeStatus> {
 
     synchronized void close() {
         closed = true;
-        node.removeStatusListener(this);
+        try {
+            node.removeStatusListener(this);
+        } catch (UnsupportedOperationException e) {
+            // A custom node need not support that. The closed listener does nothing.
+        }
     }
 }

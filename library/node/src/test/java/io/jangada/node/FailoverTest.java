@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.core.message.ForwardOutcome;
+import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
@@ -222,5 +224,22 @@ class FailoverTest {
         assertThat(nodes.machine(NodeId.of(1)).applied)
                 .as("seed %d", seed)
                 .hasSizeBetween(answers.size(), results.size());
+    }
+
+    /** An erased leader of an older release does not know what it has appended, and rejects the repetition. */
+    @Test
+    void theRejectionOfARepeatedCommandProvesNothing() {
+        List<Message> lost = new ArrayList<>();
+        group.lost = message -> message.term() == 1 && message.to().equals(idOf(one)) && lost.add(message);
+        CompletableFuture<String> result = one.propose(Group.bytes("a"));
+        group.settle();
+        group.connectAll();
+        group.settle();
+        long id = ((ForwardResponse) lost.get(0)).requestId();
+        group.redeliver(new ForwardResponse(idOf(leader), idOf(one), 1, id, ForwardOutcome.NOT_LEADER, 0, 0));
+        group.settle();
+        loseLeader();
+        assertThat(result).isCompletedWithValue("a#1");
+        assertThat(applied()).containsExactly("a");
     }
 }

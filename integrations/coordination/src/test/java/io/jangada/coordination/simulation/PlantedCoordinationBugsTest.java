@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compiles a source file with a bug, and requires that the simulation finds it. */
-@Tag("slow")
+@Tag("release")
 final class PlantedCoordinationBugsTest {
     private static final Path SOURCES = Path.of("src/main/java/io/jangada/coordination");
     private static final int SEEDS = 300;

@@ -30,8 +30,11 @@ public final class ForwardedRequests {
         return window != null && request.term() == term && window.firstTime(request.from(), requestId);
     }
 
-    /** Returns whether this node has certainly not appended this request, and never will. */
+    /**
+     * Returns whether this node has certainly not appended this request, and never will. A request of a term that this
+     * node does not remember leading shows that it has lost its data.
+     */
     public boolean neverAppended(Message request, long requestId) {
-        return request.term() > term || firstTime(request, requestId);
+        return firstTime(request, requestId);
     }
 }

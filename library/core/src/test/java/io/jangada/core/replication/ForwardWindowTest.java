@@ -123,12 +123,12 @@ class ForwardWindowTest {
         ForwardedRequests ledger = new ForwardedRequests(5);
         // After a restart, the accepted requests of earlier terms are unknown.
         assertThat(neverAppended(ledger, request(2, 5, RUN + 1))).isFalse();
-        assertThat(neverAppended(ledger, request(2, 6, RUN + 1))).isTrue();
+        assertThat(neverAppended(ledger, request(2, 6, RUN + 1))).isFalse();
         ledger.begin(7);
         assertThat(firstTime(ledger, request(2, 7, RUN + 2))).isTrue();
         assertThat(neverAppended(ledger, request(2, 6, RUN + 1))).isFalse();
         assertThat(neverAppended(ledger, request(2, 7, RUN + 2))).isFalse();
         assertThat(neverAppended(ledger, request(2, 7, RUN + 3))).isTrue();
-        assertThat(neverAppended(ledger, request(2, 8, RUN + 2))).isTrue();
+        assertThat(neverAppended(ledger, request(2, 8, RUN + 2))).isFalse();
     }
 }

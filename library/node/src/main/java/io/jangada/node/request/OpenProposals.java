@@ -247,6 +247,10 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         if (proposal == null || proposal.index != 0) {
             return;
         }
+        if (proposal.repeated && refused.reason() == Refusal.NOT_LEADER) {
+            // An older release also answers this after the loss of its disk. The next term decides the command.
+            return;
+        }
         // NOT_NOW: the leader transfers its leadership. The next leader follows soon, so the command waits for it even
         // if this node does not forward.
         if (refused.reason() == Refusal.NOT_NOW || (refused.reason() == Refusal.NOT_LEADER && holdUntilLeader)) {

@@ -1,13 +1,16 @@
 package io.jangada.testkit.sim.world;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.Majority;
 import io.jangada.testkit.check.SafetyViolation;
@@ -23,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Checks each read that a leader confirms against the responses of the voters (§8, thesis §6.4). A majority of each
@@ -52,6 +56,9 @@ public final class ReadQuorums {
     /** The memberships of each node, by the time at which it has first reported them. */
     private final Map<NodeId, TreeMap<Long, Membership>> memberships = new HashMap<>();
 
+    /** The memberships that each leader has sent since its last status. The same turn can truncate them again. */
+    private final Map<NodeId, List<Membership>> unreported = new HashMap<>();
+
     /** The reads that wait for the next status of their leader, which can show a new membership. */
     private final List<Confirmation> unchecked = new ArrayList<>();
 
@@ -72,6 +79,12 @@ public final class ReadQuorums {
             if (message instanceof HeartbeatResponse) {
                 heartbeatAtNanos.put(follower, scheduler.now());
             }
+        } else if (message instanceof AppendRequest append) {
+            append.entries().stream()
+                    .filter(entry -> entry.type() == EntryType.MEMBERSHIP && entry.index() > append.leaderCommit())
+                    .forEach(entry -> unreported
+                            .computeIfAbsent(append.from(), node -> new ArrayList<>())
+                            .add(MembershipCodec.decode(entry.payload())));
         } else if (message instanceof ReadIndexRequest request && request.term() > 0) {
             askedAtNanos.putIfAbsent(new Request(request.from(), request.requestId()), scheduler.now());
             requests.add(request);
@@ -105,12 +118,14 @@ public final class ReadQuorums {
         if (known.isEmpty() || !known.lastEntry().getValue().equals(status.currentMembership())) {
             known.put(scheduler.now(), status.currentMembership());
         }
+        List<Membership> sent = Objects.requireNonNullElse(unreported.remove(status.self()), List.of());
         for (Confirmation read : unchecked) {
             if (read.leader().equals(status.self())) {
                 Collection<Membership> inForce = known.tailMap(
                                 Objects.requireNonNullElse(known.lowerKey(read.sinceNanos()), 0L))
                         .values();
-                if (inForce.stream().noneMatch(membership -> Majority.of(membership, read.followers()))) {
+                if (Stream.concat(inForce.stream(), sent.stream())
+                        .noneMatch(membership -> Majority.of(membership, read.followers()))) {
                     throw new SafetyViolation(
                             "ReadQuorums",
                             "node " + read.leader() + " confirms a read of " + read.askedNanos() + " ns, but only "
