@@ -206,6 +206,7 @@ class FollowerTest {
         // In the term of its start it cannot know what it accepted before the start, so it does not answer.
         expectNothing(core.receive(new ForwardRequest(B, ME, 4, 3, Core.COMMAND)));
         Effects later = core.receive(new ForwardRequest(B, ME, 5, 3, Core.COMMAND));
-        expectPromise(later, new ForwardResponse(ME, B, 5, 3, ForwardOutcome.NOT_LEADER, 0, 0), 1);
+        // Only a leader gets such a request, so this node may have lost its data.
+        assertThat(later.promises()).isEmpty();
     }
 }

@@ -168,11 +168,10 @@ class MemberRulesTest {
     }
 
     @Test
-    void aFollowerRejectsAForwardedChangeAndReportsSuchARejection() {
+    void aFollowerIgnoresAChangeThatItMayHaveAppendedAndReportsARejection() {
         Core core = Core.following();
         ChangeRequest request = new ChangeRequest(B, ME, 5, 1, MembershipChange.of(new MembershipStep.Remove(A)));
-        assertThat(responses(core.receive(request)))
-                .containsExactly(new ChangeResponse(ME, B, 5, 1, ForwardOutcome.NOT_LEADER, null, 0));
+        assertThat(responses(core.receive(request))).isEmpty();
         assertThat(core.receive(new ChangeResponse(A, ME, 5, 2, ForwardOutcome.NOT_LEADER, null, 0))
                         .refused())
                 .hasSize(1);
