@@ -93,11 +93,25 @@ final class MembershipChangeGenerator {
     private List<NodeId> outside(Membership membership) {
         List<NodeId> outside = new ArrayList<>();
         for (SimNode node : nodes) {
-            if (!node.isWiped() && !membership.isMember(node.id())) {
+            if (!node.isWiped() && !membership.isMember(node.id()) && !refuses(node.lastMembership(), membership)) {
                 outside.add(node.id());
             }
         }
         return outside;
+    }
+
+    /** A node that was removed before it had the identity of its group may not recognize it, and needs a new folder. */
+    private static boolean refuses(Membership known, Membership current) {
+        if (known.identity() != 0) {
+            return current.identity() != known.identity();
+        }
+        List<NodeId> identified = known.members().stream()
+                .filter(node -> known.infoOf(node).incarnation() != 0)
+                .toList();
+        return !identified.isEmpty()
+                && identified.stream()
+                        .noneMatch(node -> known.infoOf(node).incarnation()
+                                == current.infoOf(node).incarnation());
     }
 
     private MembershipStep joining(NodeId node, Membership membership) {

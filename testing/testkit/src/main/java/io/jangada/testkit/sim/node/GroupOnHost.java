@@ -340,14 +340,15 @@ public final class GroupOnHost {
     /** The transport tries all addresses that it gets, so that of one group must not hide that of another. */
     private void checkAddresses() {
         for (GroupOnHost replica : host.replicas()) {
-            RaftStatus last = replica.watch.last();
-            if (last == null || (replica != this && host.isInTurn(replica.id))) {
+            RaftNode<?> node = replica.node();
+            if (node == null || replica.watch.last() == null || (replica != this && host.isInTurn(replica.id))) {
                 continue;
             }
-            last.currentMembership().info().forEach((node, member) -> {
+            // If several turns end together, the watch of another replica is one turn behind.
+            node.status().raft().currentMembership().info().forEach((peer, member) -> {
                 if (host.addresses().values().stream()
-                        .noneMatch(given -> given.infoOf(node).address().equals(member.address()))) {
-                    replica.fail("HostAddresses", "cannot reach host " + node + " at " + member.address());
+                        .noneMatch(given -> given.infoOf(peer).address().equals(member.address()))) {
+                    replica.fail("HostAddresses", "cannot reach host " + peer + " at " + member.address());
                 }
             });
         }
