@@ -180,7 +180,7 @@ class FollowerSnapshotTest {
     void thePiecesThatWaitForTheStoreAreLimited() {
         Core core = Core.following();
         SnapshotRequest piece = piece(4, SNAPSHOT, 0, PIECE);
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 8; i++) {
             assertThat(core.receive(piece).stageChunks()).hasSize(1);
         }
         expectNothing(core.receive(piece));

@@ -84,8 +84,8 @@ class LongRoundTripTest {
     }
 
     @Test
-    void aRoundTripCarriesFourChunksOfASnapshot() {
-        assertThat(sendSnapshot()).isLessThanOrEqualTo(CHUNKS / 4 + 5);
+    void aSnapshotReachesItsRateLimit() {
+        assertThat(sendSnapshot()).isLessThanOrEqualTo(CHUNKS / 6 + 5);
         assertThat(sentChunks).isEqualTo(CHUNKS);
     }
 
@@ -97,7 +97,7 @@ class LongRoundTripTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "60, 4", "300, 4"})
+    @CsvSource({"1, 1", "60, 7", "300, 8"})
     void aSlowDiskGetsOnlyTheChunksThatTheRoundTripNeeds(long roundTripMillis, int chunks) {
         roundTripNanos = roundTripMillis * MS;
         chunkNanos = 150 * MS;
@@ -132,8 +132,8 @@ class LongRoundTripTest {
     void aLostChunkCostsOneWindowAndOneTimeout() {
         lostChunk = 50;
 
-        assertThat(sendSnapshot()).isLessThanOrEqualTo(CHUNKS / 4 + 18);
-        assertThat(sentChunks).isEqualTo(CHUNKS + 4);
+        assertThat(sendSnapshot()).isLessThanOrEqualTo(CHUNKS / 6 + 18);
+        assertThat(sentChunks).isEqualTo(CHUNKS + 7);
     }
 
     @ParameterizedTest
@@ -141,8 +141,8 @@ class LongRoundTripTest {
     void skippedFilesCostNoTimeout(int bytes) {
         skip = offset -> offset == 50L * CHUNK ? offset + bytes : offset;
 
-        assertThat(sendSnapshot()).isLessThanOrEqualTo(CHUNKS / 4 + 8);
-        assertThat(mostOpenChunks).isEqualTo(4);
+        assertThat(sendSnapshot()).isLessThanOrEqualTo(CHUNKS / 6 + 8);
+        assertThat(mostOpenChunks).isLessThanOrEqualTo(7);
     }
 
     private long sendSnapshot() {

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
  * complete, it replaces the log. The follower confirms it after that change of the log is durable.
  */
 public final class SnapshotReceiver {
-    /** The limit for chunks that are being stored. All releases drop further ones, so a leader sends no more. */
-    static final int MAX_STAGING = 4;
+    /** The limit for chunks that are being stored. A follower drops further ones, so a leader sends no more. */
+    static final int MAX_STAGING = 8;
 
     private final NodeId self;
     private final RaftLog log;
