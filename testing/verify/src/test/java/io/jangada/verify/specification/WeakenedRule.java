@@ -61,10 +61,10 @@ enum WeakenedRule {
     LEASE_AFTER_A_TRANSFER("Lease", "NoStaleAnswer", "Lease", " /\\ term[l] \\notin asked", ""),
     TRANSFER_DURING_A_READ("Lease", "NoStaleAnswer", "Lease", " /\\ read[l].rest = 0", ""),
 
-    REQUEST_CONFIRMS_OTHER_READS("FollowerRead", "NoStaleIndex", "FollowerRead", "m.read = r", "TRUE"),
-    REQUEST_OF_ANY_TERM_CONFIRMS("FollowerRead", "NoStaleIndex", "FollowerRead", "m.term = term[l]", "TRUE"),
-    ANY_FOLLOWER_IS_A_QUORUM("FollowerRead", "NoStaleIndex", "FollowerRead", "{l, m.read.node} \\in Quorums", "TRUE"),
-    READ_BEFORE_THE_FIRST_COMMIT("FollowerRead", "NoStaleIndex", "FollowerRead", "    /\\ term[l] \\in committed", ""),
+    REQUEST_CONFIRMS_OTHER_READS("Reads", "NoStaleIndex", "Reads", "m.read = r", "TRUE"),
+    REQUEST_OF_ANY_TERM_CONFIRMS("Reads", "NoStaleIndex", "Reads", "m.term = term[l]", "TRUE"),
+    ANY_FOLLOWER_IS_A_QUORUM("Reads", "NoStaleIndex", "Reads", "{l, m.read.node} \\in Quorums", "TRUE"),
+    READ_BEFORE_THE_FIRST_COMMIT("Reads", "NoStaleIndex", "Reads", "    /\\ term[l] \\in committed", ""),
     LATER_LEADER_ACCEPTS_A_COMMAND("Proposals", "AppliedOnce", "Proposals", "m.term = t", "m.term <= t"),
     EQUAL_BYTES_PROVE_THE_ORIGIN("Proposals", "AppliedOnce", "Proposals", "THEN \"unknown\"", "THEN \"done\""),
     MISSING_ORIGIN_PROVES_ABSENCE("Proposals", "AppliedOnce", "Proposals", "THEN \"unknown\"", "THEN \"open\"");

@@ -1,4 +1,4 @@
----------------------------- MODULE FollowerRead ----------------------------
+---------------------------- MODULE Reads ----------------------------
 (* Reads at a follower in one round trip (decision 0050), in a joint membership with a learner. Any quorum can elect a
    leader at any time, which covers transfers, and wrong or missing reports of a dead leader. *)
 EXTENDS Naturals, FiniteSets
