@@ -16,16 +16,23 @@ public final class MonotonicProgress {
 
     private final Map<NodeId, Point> points = new HashMap<>();
     private final Map<NodeId, Long> recovered = new HashMap<>();
+    private final Map<NodeId, Long> stored = new HashMap<>();
 
     /** Records a start of a node, with the term on its disk. */
     public void started(NodeId node, long term) {
         points.put(node, new Point(term, 0, 0));
         recovered.remove(node);
+        stored.remove(node);
     }
 
     /** Records that a node starts with a durable state of this index. Its log may have lost these entries. */
     public void recovered(NodeId node, long index) {
         recovered.put(node, index);
+    }
+
+    /** Records a committed snapshot. If it deletes the one that the applier needs, the applier loads it at once. */
+    void stored(NodeId node, long index) {
+        stored.merge(node, index, Math::max);
     }
 
     /** Checks a status report. */
@@ -36,7 +43,9 @@ public final class MonotonicProgress {
         if (before != null && (now.term < before.term || now.commit < before.commit || now.applied < before.applied)) {
             throw new SafetyViolation(PROMISE, "node " + node + " went back from " + before + " to " + now);
         }
-        if (now.applied > Math.max(now.commit, recovered.getOrDefault(node, 0L)) || now.commit > status.lastIndex()) {
+        boolean committed = now.applied <= Math.max(now.commit, recovered.getOrDefault(node, 0L))
+                || now.applied == stored.getOrDefault(node, 0L);
+        if (!committed || now.commit > status.lastIndex()) {
             throw new SafetyViolation(
                     PROMISE,
                     "node " + node + " reports inconsistent indexes: applied " + now.applied + ", committed "

@@ -191,7 +191,10 @@ public final class SafetyChecks {
 
     /** Records that a node's store has made this snapshot durable. */
     public void stored(NodeId node, SnapshotMeta snapshot) {
-        check(() -> snapshotSafety.stored(node, snapshot, ledger, memberships));
+        check(() -> {
+            snapshotSafety.stored(node, snapshot, ledger, memberships);
+            monotonicProgress.stored(node, snapshot.index());
+        });
     }
 
     /** Records that a message leaves its sender. */
