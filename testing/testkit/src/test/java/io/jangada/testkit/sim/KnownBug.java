@@ -1,5 +1,6 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.testkit.sim.state.SimStateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -113,14 +114,14 @@ public record KnownBug(String name, String description, Map<String, String> note
         String only = note("only");
         plan = only == null ? plan : withOnly(Fault.valueOf(only), plan);
         for (String need : notes.getOrDefault("needs", "").split(" ", -1)) {
-            if (!need.isEmpty() && has(plan, need.replace("!", "")) == need.startsWith("!")) {
+            if (!need.isEmpty() && has(plan, seed, need.replace("!", "")) == need.startsWith("!")) {
                 return null;
             }
         }
         return plan;
     }
 
-    private static boolean has(FaultPlan plan, String need) {
+    private static boolean has(FaultPlan plan, long seed, String need) {
         for (Fault fault : Fault.values()) {
             if (fault.name().equals(need)) {
                 return plan.has(fault);
@@ -129,6 +130,7 @@ public record KnownBug(String name, String description, Map<String, String> note
         return switch (need) {
             case "three" -> plan.nodes() >= 3;
             case "even" -> plan.nodes() % 2 == 0;
+            case "compared" -> SimStateMachine.isCompared(new SimRandom(seed));
             case "spares" -> plan.operations().spares() > 0;
             default -> plan.has(Activity.valueOf(need));
         };

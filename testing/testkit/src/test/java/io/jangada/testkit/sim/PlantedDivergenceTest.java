@@ -29,7 +29,7 @@ class PlantedDivergenceTest {
             SimWorld world = SimWorld.of(seed, FaultPlan.of(seed), false);
             List<NodeId> members = world.roster().initial().voters();
             NodeId planted = members.get((int) (seed % members.size()));
-            if (SimStateMachine.isCompared(world) && members.size() > 1) {
+            if (SimStateMachine.isCompared(world.chance()) && members.size() > 1) {
                 for (StateComparison alarm : alarms(seed, planted)) {
                     assertThat(alarm.suspects()).as("seed %d", seed).contains(planted);
                     assertThat(alarm.suspects().size() == 1)

@@ -130,8 +130,8 @@ public final class SimApplication {
         repeat(Activity.RECONFIGURATION, 2, maintenance::reconfigure);
         repeat(Activity.EXPORTS, 8, maintenance::export);
         SimComparisons comparisons = new SimComparisons(world, processes);
-        repeat(SimStateMachine.isCompared(world), 2, comparisons::compare);
-        repeat(SimStateMachine.isCompared(world), 3, comparisons::askVersion);
+        repeat(SimStateMachine.isCompared(world.chance()), 2, comparisons::compare);
+        repeat(SimStateMachine.isCompared(world.chance()), 3, comparisons::askVersion);
         repeat(Activity.RESTORES, 8, restores::save);
         repeat(
                 Activity.RESTORES,

@@ -13,6 +13,7 @@ import io.jangada.testkit.check.RestorePromises;
 import io.jangada.testkit.check.SafetyChecks;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Deed;
+import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -192,14 +193,14 @@ public sealed class SimStateMachine implements StateMachine<Long> {
     }
 
     /** Returns whether the state machines of this simulation supply digests. */
-    public static boolean isCompared(SimWorld world) {
-        return world.chance().fork("comparisons").chance(0.5);
+    public static boolean isCompared(SimRandom ofSeed) {
+        return ofSeed.fork("comparisons").chance(0.5);
     }
 
     @Override
     public Optional<StateSnapshot> stateForDigest() {
         String state = digestFormat() + " " + digest + " " + registers;
-        return isCompared(world)
+        return isCompared(world.chance())
                 ? Optional.of(StateSnapshot.of(state.getBytes(StandardCharsets.UTF_8)))
                 : Optional.empty();
     }
