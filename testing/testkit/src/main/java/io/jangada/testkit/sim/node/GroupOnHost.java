@@ -344,7 +344,7 @@ public final class GroupOnHost {
             if (node == null || replica.watch.last() == null || (replica != this && host.isInTurn(replica.id))) {
                 continue;
             }
-            // If several turns end together, the watch of another replica is one turn behind.
+            // If several turns end together, the watch of another replica lacks its last turn.
             node.status().raft().currentMembership().info().forEach((peer, member) -> {
                 if (host.addresses().values().stream()
                         .noneMatch(given -> given.infoOf(peer).address().equals(member.address()))) {
