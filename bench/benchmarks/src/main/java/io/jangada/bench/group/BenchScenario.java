@@ -17,6 +17,7 @@ enum BenchScenario {
     LONG_ROUND_TRIP,
     SLOW_SYNC,
     COSTS,
+    COUNTERS,
     PAYLOAD,
     OUTSTANDING,
     MEMBERS,
@@ -41,6 +42,7 @@ enum BenchScenario {
                         Duration.ZERO,
                         List.of(NodeControl.LONG_LOG, NodeControl.SLOW_DISK, NodeControl.SLOW_SYNC));
             case COSTS -> Costs.run(setup);
+            case COUNTERS -> RequestCounts.run(setup);
             case PAYLOAD -> new Sweeps(setup).payload();
             case OUTSTANDING -> new Sweeps(setup).outstanding();
             case MEMBERS -> new Sweeps(setup).members();

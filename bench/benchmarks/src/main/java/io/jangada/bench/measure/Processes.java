@@ -56,8 +56,13 @@ public record Processes(List<ProcessHandle> handles) {
      * @param file a new file for the output of strace
      */
     public @Nullable Double syncsPerCommand(Path file, Execution load) throws IOException, InterruptedException {
-        SyncCount count = SyncCount.start(
-                        handles.stream().map(ProcessHandle::pid).toList(), file)
+        return callsPerCommand(SystemCalls.SYNCS, file, load);
+    }
+
+    @Nullable
+    Double callsPerCommand(String names, Path file, Execution load) throws IOException, InterruptedException {
+        SystemCalls count = SystemCalls.start(
+                        handles.stream().map(ProcessHandle::pid).toList(), names, file)
                 .orElse(null);
         if (count == null) {
             return null;

@@ -11,19 +11,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Counts the system calls with which processes make files durable.
+ * Counts the system calls of processes.
  *
  * <p>It uses {@code strace}, because Linux has no such counter for a process, and the counters of the systems
  * themselves are not comparable. It slows the processes down, so nothing else is measured meanwhile.
  */
-final class SyncCount implements AutoCloseable {
+final class SystemCalls implements AutoCloseable {
+    static final String SYNCS = "fsync,fdatasync,msync,sync_file_range,syncfs,sync";
+
     private static final Pattern TOTAL = Pattern.compile("(?m)^ *(\\d+) total$");
     private static final long CLOSE_SECONDS = 10;
 
     private final Process strace;
     private final Path file;
 
-    private SyncCount(Process strace, Path file) {
+    private SystemCalls(Process strace, Path file) {
         this.strace = strace;
         this.file = file;
     }
@@ -34,10 +36,10 @@ final class SyncCount implements AutoCloseable {
      *
      * @param file a new file for the result
      */
-    static Optional<SyncCount> start(List<Long> pids, Path file) {
+    static Optional<SystemCalls> start(List<Long> pids, String names, Path file) {
         List<String> command =
                 new ArrayList<>(List.of("strace", "-f", "-c", "-U", "calls,name", "-o", file.toString()));
-        command.addAll(List.of("-e", "trace=fsync,fdatasync,msync,sync_file_range,syncfs,sync"));
+        command.addAll(List.of("-e", "trace=" + names));
         pids.forEach(pid -> command.addAll(List.of("-p", pid.toString())));
         Process strace;
         try {
@@ -54,7 +56,7 @@ final class SyncCount implements AutoCloseable {
             strace.destroy();
             return Optional.empty();
         }
-        return Optional.of(new SyncCount(strace, file));
+        return Optional.of(new SystemCalls(strace, file));
     }
 
     /** Ends the observation and returns the number of calls. */

@@ -1,0 +1,235 @@
+package io.jangada.bench.group;
+
+import io.jangada.HostEnvironment;
+import io.jangada.RaftHost;
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.api.internal.ReadsExtensions;
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.api.spi.Transport;
+import io.jangada.bench.measure.BenchedNode;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.NodeProgram;
+import io.jangada.core.config.Timing;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.node.LocalNode;
+import io.jangada.node.SharedTransport;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.Worker;
+import io.jangada.node.thread.Rounds;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.disk.RealDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Three hosts on one thread, with real logs, a virtual clock and no sockets. They take turns in a fixed order, so the
+ * same load always causes the same work.
+ *
+ * <p>The requests {@code commands} and {@code reads} keep one request in flight for each group, until the given number
+ * has completed. {@code messages} returns the messages for each request of the latest load.
+ */
+final class SteppedHosts implements BenchedNode {
+    private final List<Host> hosts = new ArrayList<>();
+    private final List<RaftHost> started = new ArrayList<>();
+    private final List<RaftNode<Boolean>> nodes = new ArrayList<>();
+    private final Random random = new Random(1);
+    private final byte[] command = Load.randomBytes(Load.SMALL);
+    private final int groups = BenchedGroups.count();
+
+    /** The virtual time of a turn. The timers get about as much work as with 1 or 1,000 groups on two cores. */
+    private final long turnNanos = groups == 1 ? 50_000 : 15_000_000;
+
+    private long nowNanos;
+    private final Clock clock = () -> nowNanos;
+    private long messages;
+    private long requests;
+    private long begun;
+    private long completed;
+
+    private SteppedHosts(Path folder) throws IOException {
+        List<Integer> ports = List.of(1, 2, 3);
+        for (int self : ports) {
+            Host parts = new Host(folder.resolve("log-" + self));
+            hosts.add(parts);
+            RaftHost host = RaftHost.builder()
+                    .self(NodeId.of(self), JangadaNode.address(ports, self))
+                    .environment(parts)
+                    .transport(unused -> parts)
+                    .spreadLeaders(false)
+                    .start();
+            started.add(host);
+            for (int group = 1; group <= groups; group++) {
+                var builder = host.group(new GroupId(group), new CountingMachine(new CommandCount()));
+                nodes.add(JangadaNode.withPeers(builder, self, ports)
+                        .snapshots(SnapshotPolicy.ON_REQUEST)
+                        .start());
+            }
+        }
+        while (nowNanos < TimeUnit.SECONDS.toNanos(10)) {
+            turn(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+        nodes.removeIf(node -> !node.status().raft().leads());
+    }
+
+    public static void main(String[] args) throws Exception {
+        NodeProgram.run(args, (number, folder, ports) -> new SteppedHosts(folder));
+    }
+
+    private void turn(long nanos) {
+        nowNanos += nanos;
+        for (Host host : hosts) {
+            host.rounds.runOnce(nowNanos);
+        }
+    }
+
+    @Override
+    public String control(String request, String argument) {
+        if (request.equals("messages")) {
+            return Double.toString(messages / (double) requests);
+        }
+        requests = Long.parseLong(argument);
+        messages = 0;
+        begun = 0;
+        completed = 0;
+        long endNanos = nowNanos + 100 * turnNanos * (requests / groups + 1);
+        nodes.forEach(node -> repeat(request.equals("reads") ? node::readBarrier : () -> node.propose(command)));
+        while (completed < requests) {
+            if (nowNanos > endNanos) {
+                throw new IllegalStateException("only " + completed + " of " + requests + " requests have succeeded");
+            }
+            turn(turnNanos);
+        }
+        return new Load.Result(0, 0, 0, 0, 0, completed).toString();
+    }
+
+    private void repeat(Supplier<CompletableFuture<?>> request) {
+        if (begun++ < requests) {
+            var unused = request.get().thenRun(() -> {
+                completed++;
+                repeat(request);
+            });
+        }
+    }
+
+    @Override
+    public String settings() {
+        return "three hosts on one thread";
+    }
+
+    @Override
+    public boolean leads() {
+        return nodes.size() == groups;
+    }
+
+    @Override
+    public CompletableFuture<?> propose(byte[] bytes) {
+        throw new IllegalStateException("stepped hosts run only the loads 'commands' and 'reads'");
+    }
+
+    @Override
+    public String state() {
+        return Long.toString(completed);
+    }
+
+    @Override
+    public void close() {
+        started.forEach(RaftHost::close);
+    }
+
+    @ReadsExtensions
+    private final class Host implements HostEnvironment, Transport {
+        final Rounds rounds = new Rounds("host", clock);
+        final MessageReceiver[] receivers = new MessageReceiver[groups + 1];
+        private final Path log;
+
+        Host(Path log) {
+            this.log = log;
+        }
+
+        @Override
+        public Disk openCatalog() {
+            return new MemoryDisk();
+        }
+
+        @Override
+        public Disk open(GroupId group) throws IOException {
+            return group.equals(SharedTransport.HOST_GROUP) ? RealDisk.open(log) : new MemoryDisk();
+        }
+
+        @Override
+        public void delete(GroupId group) {}
+
+        @Override
+        public Clock clock() {
+            return clock;
+        }
+
+        @Override
+        public long newSeed() {
+            return random.nextLong();
+        }
+
+        @Override
+        public long newIncarnation() {
+            return hosts.indexOf(this) + 1L;
+        }
+
+        @Override
+        public SharedTransport share(NodeId self, Transport transport, Timing timing) {
+            SharedTransport shared = SharedTransport.assemble(self, transport, timing, clock, newSeed());
+            shared.workers().forEach(this::run);
+            return shared;
+        }
+
+        @Override
+        public void start(LocalNode<?> node) {
+            node.workers().forEach(this::run);
+        }
+
+        private void run(Worker worker) {
+            rounds.add(worker, null, clock, Rounds.Placement.IN_ROUNDS).start();
+        }
+
+        @Override
+        public boolean ownsCurrentThread() {
+            return false;
+        }
+
+        @Override
+        public void register(GroupId group, MessageReceiver receiver) {
+            receivers[(int) group.value()] = receiver;
+            for (int peer = 1; peer <= Cluster.NODES; peer++) {
+                if (peer != newIncarnation()) {
+                    receiver.peerConnected(NodeId.of(peer), peer, EnumSet.allOf(PeerFeature.class));
+                }
+            }
+        }
+
+        @Override
+        public void send(GroupId group, Message message) {
+            messages++;
+            hosts.get((int) message.to().value() - 1)
+                    .receivers[(int) group.value()]
+                    .receive(message);
+        }
+
+        @Override
+        public void members(GroupId group, Membership membership) {}
+
+        @Override
+        public void close() {}
+    }
+}
