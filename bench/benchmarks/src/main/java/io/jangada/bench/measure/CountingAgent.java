@@ -32,7 +32,7 @@ public final class CountingAgent implements ClassFileTransformer {
     static final String NAME = "io/jangada/bench/measure/CountingAgent";
 
     /** Two threads that run one method at the same instant can lose a count. Atomic counts would change the batches. */
-    private static final long[] COUNTS = new long[1 << 19];
+    private static final long[] COUNTS = new long[1 << 21];
 
     private static final List<String> METHODS = new ArrayList<>();
     private static final Pattern COUNTED = Pattern.compile("(?!org/objectweb|java/lang/in|jdk/|sun/in|" + NAME + ").*");
@@ -52,7 +52,7 @@ public final class CountingAgent implements ClassFileTransformer {
                     .toArray(Class<?>[]::new);
             CountingAgent agent = new CountingAgent();
             jvm.addTransformer(agent, true);
-            jvm.retransformClasses(loaded);
+            instrument(jvm, loaded);
             jvm.removeTransformer(agent);
             return;
         }
@@ -71,7 +71,19 @@ public final class CountingAgent implements ClassFileTransformer {
         System.arraycopy(new long[counts.length], 0, COUNTS, 0, counts.length);
     }
 
-    public static void count(int method, int bytecodes) {
+    /** Omits the classes that Java cannot redefine, such as those that name a missing library. */
+private static void instrument(Instrumentation jvm, Class<?>[] classes) throws UnmodifiableClassException {
+try {
+jvm.retransformClasses(classes);
+} catch (LinkageError | InternalError | UnsupportedOperationException e) {
+if (classes.length > 1) {
+instrument(jvm, Arrays.copyOf(classes, classes.length / 2));
+instrument(jvm, Arrays.copyOfRange(classes, classes.length / 2, classes.length));
+}
+}
+}
+
+public static void count(int method, int bytecodes) {
         COUNTS[method] += bytecodes;
     }
 
