@@ -96,21 +96,38 @@ public final class Effects {
      */
     public record Refused(long requestId, Refusal reason, NodeId leader) {}
 
+/** The lists that most steps leave empty. */
+private static final class Rare {
+final List<Reading> readings = new ArrayList<>();
+final List<Refused> refused = new ArrayList<>();
+final List<String> warnings = new ArrayList<>();
+final List<SnapshotRequest> stageChunks = new ArrayList<>();
+final List<ChangeRefused> changesRefused = new ArrayList<>();
+final List<TransferEnded> transfersEnded = new ArrayList<>();
+}
+
     private final List<Message> messages = new ArrayList<>();
     private final List<Promise> promises = new ArrayList<>();
-    private final List<Reading> readings = new ArrayList<>();
     private final List<Appended> appended = new ArrayList<>();
     private final List<ReadReady> readReady = new ArrayList<>();
-    private final List<Refused> refused = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
-    private final List<SnapshotRequest> stageChunks = new ArrayList<>();
-    private final List<ChangeRefused> changesRefused = new ArrayList<>();
-    private final List<TransferEnded> transfersEnded = new ArrayList<>();
     private @Nullable SnapshotMeta install;
     private @Nullable MembershipAt membership;
     private @Nullable String stop;
     private @Nullable WriteBatch write;
     private long applyTo;
+private @Nullable Rare rare;
+
+private Rare rare() {
+if (rare == null) {
+rare = new Rare();
+}
+return rare;
+}
+
+/** Returns true only if all lists except messages, promises, appended proposals and ready reads are empty. */
+public boolean isRoutine() {
+return rare == null;
+}
 
     public void write(WriteBatch batch) {
         if (write != null) {
@@ -132,11 +149,11 @@ public final class Effects {
     }
 
     public void load(Load load) {
-        readings.add(load);
+        rare().readings.add(load);
     }
 
     public void readForRepair(RepairRead read) {
-        readings.add(read);
+        rare().readings.add(read);
     }
 
     public void appended(long requestId, long index, long term) {
@@ -148,7 +165,7 @@ public final class Effects {
     }
 
     public void refuse(long requestId, Refusal reason, NodeId leader) {
-        refused.add(new Refused(requestId, reason, leader));
+        rare().refused.add(new Refused(requestId, reason, leader));
     }
 
     public void readReady(long requestId, long index, long validUntilNanos) {
@@ -156,11 +173,11 @@ public final class Effects {
     }
 
     public void readChunk(ReadChunk request) {
-        readings.add(request);
+        rare().readings.add(request);
     }
 
     public void stageChunk(SnapshotRequest request) {
-        stageChunks.add(request);
+        rare().stageChunks.add(request);
     }
 
     public void install(SnapshotMeta snapshot) {
@@ -172,16 +189,16 @@ public final class Effects {
     }
 
     public void changeRefused(long requestId, ChangeRefusal reason) {
-        changesRefused.add(new ChangeRefused(requestId, reason));
+        rare().changesRefused.add(new ChangeRefused(requestId, reason));
     }
 
     public void transferEnded(long requestId, TransferOutcome outcome) {
-        transfersEnded.add(new TransferEnded(requestId, outcome));
+        rare().transfersEnded.add(new TransferEnded(requestId, outcome));
     }
 
     /** Reports a problem that needs an operator, although the node continues. */
     public void warn(String text) {
-        warnings.add(text);
+        rare().warnings.add(text);
     }
 
     /** Stops the node. The reason tells the user what to do. */
@@ -215,17 +232,8 @@ public final class Effects {
     }
 
     private <T extends Reading> List<T> readings(Class<T> kind) {
-        if (readings.isEmpty()) {
-            return List.of();
-        }
-        List<T> found = new ArrayList<>();
-        for (Reading reading : readings) {
-            if (kind.isInstance(reading)) {
-                found.add(kind.cast(reading));
-            }
-        }
-        return found;
-    }
+return rare == null || rare.readings.isEmpty() ? List.of() : rare.readings.stream().filter(kind::isInstance).map(kind::cast).toList();
+}
 
     public List<Appended> appended() {
         return appended;
@@ -236,7 +244,7 @@ public final class Effects {
     }
 
     public List<Refused> refused() {
-        return refused;
+        return rare().refused;
     }
 
     public List<ReadChunk> readChunks() {
@@ -245,7 +253,7 @@ public final class Effects {
 
     /** Returns the pieces of a snapshot to store, in this order. */
     public List<SnapshotRequest> stageChunks() {
-        return stageChunks;
+        return rare().stageChunks;
     }
 
     /** Returns the snapshot that replaces the state of the state machine, or null. */
@@ -259,15 +267,15 @@ public final class Effects {
     }
 
     public List<ChangeRefused> changesRefused() {
-        return changesRefused;
+        return rare().changesRefused;
     }
 
     public List<TransferEnded> transfersEnded() {
-        return transfersEnded;
+        return rare().transfersEnded;
     }
 
     public List<String> warnings() {
-        return warnings;
+        return rare().warnings;
     }
 
     /** Returns the reason why this node must stop, or null. */
@@ -276,19 +284,16 @@ public final class Effects {
     }
 
     public void clear() {
-        warnings.clear();
-        stageChunks.clear();
-        changesRefused.clear();
-        transfersEnded.clear();
+if (rare != null) {
+List.of(rare.readings, rare.refused, rare.warnings, rare.stageChunks, rare.changesRefused, rare.transfersEnded).forEach(List::clear);
+}
         install = null;
         membership = null;
         stop = null;
         messages.clear();
         promises.clear();
-        readings.clear();
         appended.clear();
         readReady.clear();
-        refused.clear();
         write = null;
         applyTo = 0;
     }

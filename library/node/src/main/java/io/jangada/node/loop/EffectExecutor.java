@@ -136,14 +136,15 @@ public final class EffectExecutor<R> {
         if (write != null) {
             journal.submit(write, outbox);
         }
-        for (var message : effects.messages()) {
-            send(message);
+        for (int i = 0; i < effects.messages().size(); i++) { send(effects.messages().get(i));
         }
-        for (var promise : effects.promises()) {
+        for (int i = 0; i < effects.promises().size(); i++) {
+var promise = effects.promises().get(i);
             // The receiver is the replica that has asked, even if another one replaces it before the write ends.
             deferred.add(new Effects.Promise(complete(promise.message()), promise.afterSequence()));
         }
-        for (var position : effects.appended()) {
+        for (int i = 0; i < effects.appended().size(); i++) {
+var position = effects.appended().get(i);
             requests.proposals().appended(position, passedToApplier);
             requests.changes().appended(position);
         }
@@ -158,48 +159,31 @@ public final class EffectExecutor<R> {
         if (effects.applyTo() > passedToApplier) {
             passToApplier(effects.applyTo());
         }
-        passToBackground(effects);
-        answerRequests(effects, nowNanos);
-        for (String warning : effects.warnings()) {
-            LOG.warn(inGroup("node {}: {}"), raft.status().self(), warning);
-        }
+for (int i = 0; i < effects.readReady().size(); i++) {
+requests.reads().confirmed(effects.readReady().get(i));
+}
+passReachedRequests();
+if (!effects.isRoutine()) {
+executeRare(effects, nowNanos);
+}
         if (effects.membership() != null || (identityIsUncommitted && effects.applyTo() > 0)) {
             connectToMembers();
         }
     }
 
-    private void passToBackground(Effects effects) {
-        for (var load : effects.loads()) {
-            background.load(load);
-        }
-        for (var read : effects.repairReads()) {
-            background.readForRepair(read);
-        }
+    private void executeRare(Effects effects, long nowNanos) {
+        effects.loads().forEach(background::load); effects.repairReads().forEach(background::readForRepair);
         for (var chunk : effects.readChunks()) {
             if (!checks.holds(chunk)) {
                 background.readChunk(chunk);
             }
         }
-        for (var chunk : effects.stageChunks()) {
-            background.stageChunk(chunk, applier.isWitness());
-        }
-    }
-
-    private void answerRequests(Effects effects, long nowNanos) {
-        for (var ready : effects.readReady()) {
-            requests.reads().confirmed(ready);
-        }
-        passReachedRequests();
-        for (var refused : effects.refused()) {
-            requests.refused(refused, nowNanos);
-        }
-        for (var refused : effects.changesRefused()) {
-            requests.changes().refused(refused, nowNanos);
-        }
-        for (var ended : effects.transfersEnded()) {
-            requests.transfers().ended(ended, raft.status());
-        }
-    }
+        effects.stageChunks().forEach(chunk -> background.stageChunk(chunk, applier.isWitness()));
+    effects.refused().forEach(refused -> requests.refused(refused, nowNanos));
+effects.changesRefused().forEach(refused -> requests.changes().refused(refused, nowNanos));
+effects.transfersEnded().forEach(ended -> requests.transfers().ended(ended, raft.status()));
+effects.warnings().forEach(warning -> LOG.warn(inGroup("node {}: {}"), raft.status().self(), warning));
+}
 
     /** Runs the comparisons. Returns the time of the next call. */
     long runChecks(NodeLoop<R> loop, long nowNanos) {
