@@ -411,7 +411,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         }
         executor.execute(effects, nowNanos);
         checksAreDue |= changed
-                || !effects.isRoutine()
+                || (!effects.isRoutine() && !effects.refused().isEmpty())
                 || previous.commitIndex() < raftStatus.membership().index();
         if (changed) {
             statusChanged(previous, raftStatus);

@@ -34,7 +34,8 @@ public record GroupTable(long from, long lastReplica, List<TableRow> rows) {
         int at = target.position();
         int bodyAt = at + RecordHeader.BYTES;
         target.position(bodyAt);
-        rows.forEach(row -> row.encode(target));
+        byte[] encoded = new byte[TableRow.MAX_BYTES];
+rows.forEach(row -> target.put(encoded, 0, row.encode(encoded)));
         int length = target.position() - bodyAt;
         Zeros.put(target, at + RecordHeader.sizeOf(length) - target.position());
         int checksum = Checksum.of(target, bodyAt, length);
