@@ -22,6 +22,9 @@ final class EntryRange {
     private long baseTerm;
     private long lastIndex;
     private long fingerprint;
+
+/** The result of {@link #liveBytes}, or a negative number if the extents must be counted again. */
+private long liveBytes;
     /** True if the next record does not directly follow the previous one in the segment. */
     private boolean interrupted;
 
@@ -98,12 +101,11 @@ final class EntryRange {
 
     /** Returns an estimate of the disk space that the entries need. */
     long liveBytes() {
-        long bytes = 0;
-        for (Extent extent : extents) {
-            bytes += extent.liveBytes();
-        }
-        return bytes;
-    }
+if (liveBytes < 0) {
+liveBytes = extents.stream().mapToLong(Extent::liveBytes).sum();
+}
+return liveBytes;
+}
 
     /** Returns the first extent in this segment that has entries after this index, or null. */
     @Nullable
@@ -118,6 +120,7 @@ final class EntryRange {
 
     /** Sets a new location for the first entries of an extent of a shared log. */
     void move(long first, int count, RecordPlace place) {
+liveBytes = -1;
         int at = numberOfExtent(first);
         Extent source = extents.get(at);
         long last = first + count - 1;
@@ -149,7 +152,9 @@ final class EntryRange {
             extents.add(last);
             interrupted = false;
         }
-        last.append(place, count, shared);
+        long before = last.liveBytes();
+last.append(place, count, shared);
+liveBytes += liveBytes < 0 ? 0 : last.liveBytes() - before;
         lastIndex += count;
     }
 
@@ -160,6 +165,7 @@ final class EntryRange {
 
     /** Removes the entries after this index, which must be in the range or be the base. */
     void truncate(long after) {
+liveBytes = -1;
         while (!extents.isEmpty() && extents.get(extents.size() - 1).firstIndex() > after) {
             extents.remove(extents.size() - 1);
         }
@@ -175,6 +181,7 @@ final class EntryRange {
 
     /** Removes the entries up to this one. It must be in the range or be the base, and have this term. */
     void compact(long index, long term) {
+liveBytes = -1;
         int removed = 0;
         while (removed < extents.size() && extents.get(removed).lastIndex() <= index) {
             removed++;
@@ -202,6 +209,7 @@ final class EntryRange {
 
     /** Removes all entries. The next one follows this index. */
     void reset(long index, long term) {
+liveBytes = -1;
         extents.clear();
         terms.clear();
         fingerprint = 0;
@@ -223,6 +231,7 @@ final class EntryRange {
 
     /** Appends the entries of a range that directly follows this one. */
     void append(EntryRange next) {
+liveBytes = -1;
         for (TermStart run : next.terms) {
             if (terms.isEmpty() || run.term() != lastTerm()) {
                 add(run);

@@ -59,7 +59,7 @@ final class Extent {
 
     /** Returns an estimate of the disk space that the remaining entries need. */
     long liveBytes() {
-        return recordBytes * (lastIndex - firstIndex + 1) / recordEntries;
+        return recordBytes * (lastIndex - firstIndex + 1) / Math.max(1, recordEntries);
     }
 
     /** Appends the entries of a record. */

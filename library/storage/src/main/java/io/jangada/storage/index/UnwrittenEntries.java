@@ -10,7 +10,7 @@ import java.util.List;
  * <p>Keeps the lists that it receives instead of copying them, so an entry needs no additional memory.
  */
 final class UnwrittenEntries {
-    private List<List<Entry>> parts = new ArrayList<>();
+    private final List<List<Entry>> parts = new ArrayList<>();
     private int count;
 
     int count() {
@@ -24,11 +24,9 @@ final class UnwrittenEntries {
     }
 
     void clear() {
-        if (count > 0) {
-            parts = new ArrayList<>(); // releases the memory of a list that was once long
-            count = 0;
-        }
-    }
+parts.clear();
+count = 0;
+}
 
     /** Removes the entries after this index. */
     void truncate(long after) {

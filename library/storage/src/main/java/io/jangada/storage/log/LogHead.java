@@ -124,7 +124,9 @@ public final class LogHead {
     public void append(WriteBatch batch, int bodyLimit, Sink sink) throws IOException {
         List<Entry> entries = batch.entries();
         Promised newPromised = batch.promised();
-        promised = newPromised != null ? newPromised : promised;
+        if (newPromised != null) {
+promised = newPromised;
+}
         SalvageFate fate = BatchCheck.fateOfSalvage(batch, index);
         SalvageFate first = fate == SalvageFate.DROP ? fate : SalvageFate.KEEP;
         HardState newState = batch.hardState();
@@ -139,7 +141,8 @@ public final class LogHead {
                 || !entries.isEmpty();
         while (more) {
             int to = endOfRecord(entries, from, bodyLimit);
-            sink.append(new RecordBody(newState, base, truncateAfter, null, entries.subList(from, to), first));
+            List<Entry> part = to - from == entries.size() ? entries : entries.subList(from, to);
+sink.append(new RecordBody(newState, base, truncateAfter, null, part, first));
             newState = null;
             base = null;
             truncateAfter = WriteBatch.KEEP_ALL;
@@ -199,7 +202,9 @@ public final class LogHead {
     public void apply(RecordBody change, RecordPlace place) {
         sequence++;
         HardState newState = change.hardState();
-        hardState = newState != null ? newState : hardState;
+        if (newState != null) {
+hardState = newState;
+}
         LogBase base = change.base();
         if (base != null) {
             if (base.reset()) {
@@ -223,7 +228,9 @@ public final class LogHead {
         if (change.salvage() == SalvageFate.ADOPT) {
             index.adopt();
         }
-        promised = promised.isNothing() ? promised : remainingPromised();
+        if (!promised.isNothing()) {
+promised = remainingPromised();
+}
     }
 
     private void truncated(long after) {

@@ -1,5 +1,6 @@
 package io.jangada.storage.shared;
 
+import java.util.Collections;
 import io.jangada.api.GroupId;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -134,7 +135,7 @@ public final class ReplicaLog {
      * @throws IllegalArgumentException if a membership cannot be decoded
      */
     public void addMemberships(List<Entry> entries) {
-        List<MembershipAt> added = List.of();
+        List<MembershipAt> added = Collections.emptyList();
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             if (entry.type() == EntryType.MEMBERSHIP) {
@@ -148,7 +149,9 @@ public final class ReplicaLog {
                 memberships.subMap(first, first + entries.size()).clear();
             }
         }
-        added.forEach(membership -> memberships.put(membership.index(), membership));
+        for (MembershipAt membership : added) {
+memberships.put(membership.index(), membership);
+}
     }
 
     /** Removes the memberships up to a new base. */
