@@ -1,5 +1,7 @@
 package io.jangada.api.internal;
 
+import io.jangada.core.message.ExtensionMessage;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 
@@ -10,6 +12,7 @@ public final class Extensions {
 
     /** Returns the message in the form that this transport or receiver accepts. */
     public static Message formFor(Object target, Message message) {
-        return target.getClass().isAnnotationPresent(ReadsExtensions.class) ? message : ExtensionCodec.encode(message);
+        boolean plain = !(ReplicaMessage.unwrap(message) instanceof ExtensionMessage);
+return plain || target.getClass().isAnnotationPresent(ReadsExtensions.class) ? message : ExtensionCodec.encode(message);
     }
 }

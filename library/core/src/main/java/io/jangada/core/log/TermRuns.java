@@ -90,7 +90,7 @@ final class TermRuns {
     }
 
     private int runAt(long index) {
-        int at = Arrays.binarySearch(starts, 0, count, index);
+        int at = count > 0 && starts[count - 1] <= index ? count - 1 : Arrays.binarySearch(starts, 0, count, index);
         return at >= 0 ? at : -at - 2;
     }
 }

@@ -137,7 +137,10 @@ public record Membership(
 
     /** Returns all members, sorted by ID. */
     public List<NodeId> members() {
-        TreeSet<NodeId> all = new TreeSet<>(voters);
+        if (outgoing.isEmpty() && learners.isEmpty()) {
+return voters;
+}
+TreeSet<NodeId> all = new TreeSet<>(voters);
         all.addAll(outgoing);
         all.addAll(learners);
         return List.copyOf(all);

@@ -307,8 +307,8 @@ public final class LogDamage {
      * leader as the last acknowledged one, or by a later leader.
      */
     public void clearIfRegained() {
-        LogPosition durable = new LogPosition(log.persistedIndex(), log.termAt(log.persistedIndex()));
-        if (!acknowledged.equals(NOWHERE) && !acknowledged.isAfter(durable)) {
+        long durable = log.persistedIndex();
+if (!acknowledged.equals(NOWHERE) && !acknowledged.isAfter(new LogPosition(durable, log.termAt(durable)))) {
             acknowledged = NOWHERE;
             writes.acknowledged(Promised.NOTHING);
         }

@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import java.util.Objects;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Recovered;
 import io.jangada.core.election.ElectionTimer;
@@ -57,6 +58,11 @@ final class Context {
     final FollowerLease followerLease;
     /** The nodes whose hosts want no leadership. */
     Set<NodeId> draining = Set.of();
+
+/** The timeouts by which this node stands for election later than others, and their inputs. */
+private record Turns(Membership membership, Set<NodeId> draining, int count) {}
+
+private Turns turns = new Turns(Membership.NONE, draining, 0);
 
     private HardState hardState;
     private boolean stopped;
@@ -390,7 +396,14 @@ final class Context {
      * member that should not lead also comes after the voters that wait for this reason.
      */
     long electionTimeoutNanos() {
-        Membership current = membership();
+if (!Objects.equals(turns.membership, membership()) || !turns.draining.equals(draining)) {
+turns = new Turns(membership(), draining, countTurns());
+}
+return timer.electionTimeoutNanos() + turns.count * config.timing().electionTimeoutMinNanos();
+}
+
+private int countTurns() {
+Membership current = membership();
         int own = current.infoOf(self()).priority();
         int lowestAbove = Integer.MAX_VALUE;
         int highest = own;
@@ -399,11 +412,8 @@ final class Context {
             lowestAbove = priority > own ? Math.min(lowestAbove, priority) : lowestAbove;
             highest = Math.max(highest, priority);
         }
-        int turns = highest == own ? 0 : own < 0 && lowestAbove < highest ? 2 : 1;
-        if (draining.contains(self()) && !isOnlyVoter()) {
-            turns = DRAINING_TURNS;
-        }
-        return timer.electionTimeoutNanos() + turns * config.timing().electionTimeoutMinNanos();
+        int count = highest == own ? 0 : own < 0 && lowestAbove < highest ? 2 : 1;
+return draining.contains(self()) && !isOnlyVoter() ? DRAINING_TURNS : count;
     }
 
     /**

@@ -101,8 +101,10 @@ final class Follower extends NonLeader {
     }
 
     private void heardFromLeader(NodeId node) {
-        leader = node;
-        early = null;
+        if (!node.equals(leader)) {
+leader = node;
+}
+early = null;
         leaderHeardAtNanos = context.now();
         context.followerLease.renew(context.now());
         electionDeadlineNanos = context.now() + context.electionTimeoutNanos();

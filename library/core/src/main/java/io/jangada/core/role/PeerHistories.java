@@ -98,9 +98,8 @@ final class PeerHistories {
     }
 
     void endStep() {
-        MembershipAt previous = announced;
-        announced = context.memberships.latest();
-        if (!Objects.equals(previous, announced)) {
+        if (!Objects.equals(announced, context.memberships.latest())) {
+announced = context.memberships.latest();
             context.others().forEach(this::announce);
         }
     }

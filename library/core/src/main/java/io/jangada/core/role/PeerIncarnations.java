@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import java.util.HashMap;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
  * with a different one is rejected.
  */
 final class PeerIncarnations {
-    private final SortedMap<NodeId, Long> connected = new TreeMap<>();
+    private final Map<NodeId, Long> connected = new HashMap<>();
     final ReportedFeatures features = new ReportedFeatures();
 
     /** Records a connection. Returns whether the node has another incarnation than before. */

@@ -56,7 +56,8 @@ final class SenderFilter {
             return false;
         }
         Membership membership = context.membership();
-        if (!membership.isMember(message.from()) && !membership.isNone()) {
+        boolean known = membership.isMember(message.from()) || membership.isNone();
+if (!known) {
             membership = context.damage.knownMembership();
         }
         if (context.incarnations.isWrong(membership, message.from())) {
@@ -66,7 +67,7 @@ final class SenderFilter {
             // The leader would count these responses for the member, because they have its id.
             return !isResponseToLeader(message) && acceptsFromNonMember(message, raisesTerm);
         }
-        return membership.isNone() || membership.isMember(message.from()) || acceptsFromNonMember(message, raisesTerm);
+        return known || membership.isMember(message.from()) || acceptsFromNonMember(message, raisesTerm);
     }
 
     private boolean acceptsFromNonMember(Message message, boolean raisesTerm) {

@@ -1,5 +1,6 @@
 package io.jangada.node.loop;
 
+import java.util.Objects;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.DiskStatus;
@@ -113,7 +114,7 @@ public final class LoopReports {
         return current.term() == previous.term()
                 && current.role() == previous.role()
                 && current.leader().equals(previous.leader())
-                && current.membership().equals(previous.membership())
+                && Objects.equals(current.membership(), previous.membership())
                 && raft.isRemoved() == removed
                 && raft.rejectedBy().equals(rejecting);
     }
