@@ -15,10 +15,10 @@ import java.util.OptionalLong;
 final class EntryTimes {
     private static final int MAX_MARKS = 64;
 
-    private record Mark(long index, long atNanos) {}
-
-    private final long minDistanceNanos;
-    private final Deque<Mark> marks = new ArrayDeque<>();
+private final long minDistanceNanos;
+private final long[] indexes = new long[MAX_MARKS];
+private final long[] atNanos = new long[MAX_MARKS];
+private long marks;
 
     /** Creates an empty list whose marks are at least this far apart. */
     EntryTimes(long minDistanceNanos) {
@@ -27,24 +27,23 @@ final class EntryTimes {
 
     /** Records a new entry. Its index must be higher than all before. */
     void created(long index, long nowNanos) {
-        Mark latest = marks.peekLast();
-        if (latest != null && nowNanos - latest.atNanos < minDistanceNanos) {
-            return;
-        }
-        marks.add(new Mark(index, nowNanos));
-        if (marks.size() > MAX_MARKS) {
-            marks.remove();
-        }
-    }
+if (marks == 0 || nowNanos - atNanos[slot(marks - 1)] >= minDistanceNanos) {
+indexes[slot(marks)] = index;
+atNanos[slot(marks++)] = nowNanos;
+}
+}
+
+private static int slot(long mark) {
+return (int) (mark % MAX_MARKS);
+}
 
     /** Returns the latest known time that is not after the creation of this entry; empty if the entry is too old. */
     OptionalLong createdSince(long index) {
-        for (Iterator<Mark> newest = marks.descendingIterator(); newest.hasNext(); ) {
-            Mark mark = newest.next();
-            if (mark.index <= index) {
-                return OptionalLong.of(mark.atNanos);
-            }
-        }
+for (long mark = marks - 1; mark >= Math.max(0, marks - MAX_MARKS); mark--) {
+if (indexes[slot(mark)] <= index) {
+return OptionalLong.of(atNanos[slot(mark)]);
+}
+}
         return OptionalLong.empty();
     }
 }

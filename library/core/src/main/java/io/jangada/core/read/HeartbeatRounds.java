@@ -17,18 +17,27 @@ import java.util.function.Supplier;
 public final class HeartbeatRounds {
     private static final int MAX_OPEN_ROUNDS = 1024;
 
-    private final Supplier<Membership> membership;
+    /** The latest signs of one node. */
+private final class Heard {
+long round;
+boolean confirmed;
+long confirmedAtNanos = startNanos;
+
+/** A contact outside of this group shows that a node is alive, but proves nothing for reads and leases. */
+boolean hasContact;
+
+long contactAtNanos;
+}
+
+private final Supplier<Membership> membership;
     private final NodeId self;
     private final long[] sentAtNanos = new long[MAX_OPEN_ROUNDS];
-    private final Map<NodeId, Long> answeredRound = new HashMap<>();
-    private final Map<NodeId, Long> confirmedAtNanos = new HashMap<>();
-    /** Contacts outside of this group. They show that a node is alive, but prove nothing for reads and leases. */
-    private final Map<NodeId, Long> contactAtNanos = new HashMap<>();
-
+private final Map<NodeId, Heard> heard = new HashMap<>();
     private long intervalNanos;
     private final EntryTimes entries;
     private final long startNanos;
-    private long round;
+    private final Heard never;
+private long round;
 
     /**
      * Creates the rounds of a leader that has just been elected. The election counts as a confirmation.
@@ -41,6 +50,7 @@ public final class HeartbeatRounds {
         this.intervalNanos = intervalNanos;
         this.entries = new EntryTimes(intervalNanos / 16);
         this.startNanos = nowNanos;
+this.never = new Heard();
     }
 
     /** Starts a round and returns its number. */
@@ -52,30 +62,34 @@ public final class HeartbeatRounds {
 
     /** Records a response to a round. Unknown round numbers are ignored. */
     public void answered(NodeId node, long answered) {
-        if (answered < 1 || answered > round) {
-            return;
-        }
-        if (answered <= answeredRound.getOrDefault(node, 0L)) {
-            return;
-        }
-        answeredRound.put(node, answered);
+if (answered <= answeredRound(node) || answered > round) {
+return;
+}
+update(node).round = answered;
         if (round - answered < MAX_OPEN_ROUNDS) {
             confirm(node, sentAtNanos[(int) (answered % MAX_OPEN_ROUNDS)]);
         }
     }
 
     private void confirm(NodeId node, long atNanos) {
-        Long known = confirmedAtNanos.get(node);
-        if (known == null || atNanos - known > 0) {
-            confirmedAtNanos.put(node, atNanos);
-        }
-    }
+Heard known = update(node);
+if (!known.confirmed || atNanos - known.confirmedAtNanos > 0) {
+known.confirmed = true;
+known.confirmedAtNanos = atNanos;
+}
+}
+
+private Heard of(NodeId node) {
+return heard.getOrDefault(node, never);
+}
+
+private Heard update(NodeId node) {
+return heard.computeIfAbsent(node, unknown -> new Heard());
+}
 
     /** Discards all responses of a node, because another replica has its id from now on. */
     public void forget(NodeId node) {
-        answeredRound.remove(node);
-        confirmedAtNanos.remove(node);
-        contactAtNanos.remove(node);
+        heard.remove(node);
     }
 
     /** Records that this leader has created an entry. */
@@ -104,47 +118,41 @@ public final class HeartbeatRounds {
     /** Returns the latest round that a majority has answered, including the leader. */
     public long confirmedRound() {
         return Quorum.reachedByMajority(
-                membership.get(), node -> node.equals(self) ? round : answeredRound.getOrDefault(node, 0L));
+                membership.get(), node -> node.equals(self) ? round : of(node).round);
     }
 
     /** Returns the time since a majority certainly followed this leader. */
     public long unconfirmedForNanos(long nowNanos) {
-        // Relative to the start, because the clock may start at any value, even a negative one.
-        long latest = Quorum.reachedByMajority(
-                membership.get(),
-                node -> node.equals(self)
-                        ? nowNanos - startNanos
-                        : confirmedAtNanos.getOrDefault(node, startNanos) - startNanos);
-        return nowNanos - startNanos - latest;
-    }
+return -Quorum.reachedByMajority(membership.get(), node -> -unansweredForNanos(node, nowNanos));
+}
 
     /** See {@link io.jangada.core.Raft#contact}. */
     public void contact(NodeId node, long atNanos) {
-        contactAtNanos.put(node, atNanos);
+        Heard known = update(node);
+known.hasContact = true;
+known.contactAtNanos = atNanos;
     }
 
     /** Returns whether any {@link #contact} was reported. */
     public boolean hasContacts() {
-        return !contactAtNanos.isEmpty();
+        return heard.values().stream().anyMatch(known -> known.hasContact);
     }
 
     /** Returns the time since a majority was heard. Contacts count, so a lease must not depend on the result. */
     public long isolatedForNanos(long nowNanos) {
-        return contactAtNanos.isEmpty()
-                ? unconfirmedForNanos(nowNanos)
-                : -Quorum.reachedByMajority(membership.get(), node -> -unheardForNanos(node, nowNanos));
+        return -Quorum.reachedByMajority(membership.get(), node -> -unheardForNanos(node, nowNanos));
     }
 
     /** Returns the time since this node has answered or had contact, or since the election. */
     public long unheardForNanos(NodeId node, long nowNanos) {
         long unanswered = unansweredForNanos(node, nowNanos);
-        Long contact = contactAtNanos.get(node);
-        return contact == null ? unanswered : Math.min(unanswered, nowNanos - contact);
+        Heard known = of(node);
+return known.hasContact ? Math.min(unanswered, nowNanos - known.contactAtNanos) : unanswered;
     }
 
     /** Returns the time since the latest message was sent that this node has answered, or since the election. */
     private long unansweredForNanos(NodeId node, long nowNanos) {
-        return node.equals(self) ? 0 : nowNanos - confirmedAtNanos.getOrDefault(node, startNanos);
+        return node.equals(self) ? 0 : nowNanos - of(node).confirmedAtNanos;
     }
 
     /**
@@ -161,7 +169,7 @@ public final class HeartbeatRounds {
 
     /** Returns whether this node has answered this leader at all. */
     public boolean hasAnswered(NodeId node) {
-        return node.equals(self) || confirmedAtNanos.containsKey(node);
+        return node.equals(self) || of(node).confirmed;
     }
 
     public void setIntervalNanos(long value) {
@@ -175,6 +183,6 @@ public final class HeartbeatRounds {
 
     /** Returns the latest round that this node has answered; 0 if there is none. */
     public long answeredRound(NodeId node) {
-        return answeredRound.getOrDefault(node, 0L);
+        return of(node).round;
     }
 }
