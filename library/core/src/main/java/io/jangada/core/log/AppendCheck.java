@@ -41,7 +41,7 @@ public record AppendCheck(Verdict verdict, long truncateAfter, List<Entry> fresh
                 && log.matches(entries.get(known).index(), entries.get(known).term())) {
             known++;
         }
-        List<Entry> fresh = entries.subList(known, entries.size());
+        List<Entry> fresh = known == 0 ? entries : entries.subList(known, entries.size());
         if (fresh.isEmpty() || fresh.get(0).index() > log.lastIndex()) {
             return new AppendCheck(Verdict.FITS, 0, fresh);
         }
@@ -59,7 +59,8 @@ public record AppendCheck(Verdict verdict, long truncateAfter, List<Entry> fresh
         }
         long index = request.prevLogIndex();
         long term = request.prevLogTerm();
-        for (Entry entry : request.entries()) {
+        for (int i = 0; i < request.entries().size(); i++) {
+Entry entry = request.entries().get(i);
             if (entry.index() != ++index || entry.term() < term) {
                 return false;
             }

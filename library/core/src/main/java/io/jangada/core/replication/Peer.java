@@ -321,8 +321,7 @@ final class Peer {
             return;
         }
         long weight = 0;
-        for (Entry entry : entries) {
-            weight += entry.weight();
+        for (int i = 0; i < entries.size(); i++) { weight += entries.get(i).weight();
         }
         nextIndex += entries.size();
         inflights.add(nextIndex - 1, weight, nowNanos);

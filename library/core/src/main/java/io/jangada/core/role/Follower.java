@@ -200,8 +200,7 @@ early = null;
     }
 
     private void accept(AppendRequest message, AppendCheck check) {
-        for (Entry entry : check.fresh()) {
-            context.append(entry);
+        for (int i = 0; i < check.fresh().size(); i++) { context.append(check.fresh().get(i));
         }
         // Later entries of this log may differ from the leader's (Figure 2, receiver step 5).
         context.log.commitTo(Math.min(message.leaderCommit(), message.lastNewIndex()));

@@ -67,7 +67,7 @@ final class WaitingRequests<R> {
     }
 
     void add(List<Request.Propose<R>> next) {
-        proposals.addAll(next);
+        for (int i = 0; i < next.size(); i++) { proposals.add(next.get(i)); }
     }
 
     void add(Request.Read<?> read) {

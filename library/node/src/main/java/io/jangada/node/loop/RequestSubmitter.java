@@ -186,8 +186,7 @@ final class RequestSubmitter<R> {
         if (!batch.reads().isEmpty()) {
             submitReads(batch.reads());
         }
-        for (GroupOperation operation : batch.operations()) {
-            submit(operation);
+        for (int i = 0; i < batch.operations().size(); i++) { submit(batch.operations().get(i));
         }
     }
 

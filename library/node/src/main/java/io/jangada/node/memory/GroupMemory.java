@@ -123,8 +123,7 @@ public final class GroupMemory {
 
     public static long weightOf(List<Entry> entries) {
         long weight = 0;
-        for (Entry entry : entries) {
-            weight += entry.weight();
+        for (int i = 0; i < entries.size(); i++) { weight += entries.get(i).weight();
         }
         return weight;
     }

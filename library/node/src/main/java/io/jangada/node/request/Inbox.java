@@ -83,7 +83,10 @@ public final class Inbox<R> {
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicReference<@Nullable RestoreRequest> restore = new AtomicReference<>();
     private final AtomicBoolean abortTransfer = new AtomicBoolean();
-    private volatile Runnable signal = () -> {};
+    /** Set after each request, so that most turns need not visit the queues of requests. */
+private volatile boolean requested;
+
+private volatile Runnable signal = () -> {};
 
     /** @param host null if the node runs on no host. A host has many nodes, so their queues start small. */
     public Inbox(int capacity, @Nullable HostMemory host) {
@@ -106,8 +109,7 @@ public final class Inbox<R> {
     /** Queues a command and those that {@linkplain Request.Propose#follow follow} it, or a barrier. */
     public void add(Ordered<R> first, int count, long weight) {
         count(count, weight);
-        proposals.add(first);
-        signal.run();
+        proposals.add(first); signalRequest();
     }
 
     /** Counts commands or barriers that enter the queue, or that leave it if the numbers are negative. */
@@ -174,24 +176,27 @@ public final class Inbox<R> {
 
     /** Asks the loop to abort the current leadership transfer. */
     public void abortTransfer() {
-        abortTransfer.set(true);
-        signal.run();
+        abortTransfer.set(true); signalRequest();
     }
 
     /** Queues a message. Without room for it, the message is lost as on a network, and the protocol repeats it. */
     public void receive(Message message) {
-        if (memory.admits(message) && !offer(messages, message)) {
-            memory.release(message);
-        }
+        if (memory.admits(message) && !messages.offer(message)) { memory.release(message); }
+signal.run();
     }
 
     private <T> boolean offer(Queue<T> queue, T item) {
         if (!queue.offer(item)) {
             return false;
         }
-        signal.run();
-        return true;
-    }
+        signalRequest(); return true; }
+
+private void signalRequest() {
+if (!requested) {
+requested = true;
+}
+signal.run();
+}
 
     public void persisted(long sequence, @Nullable Outbox outbox) {
         reports.add(new Persisted(sequence));
@@ -263,7 +268,14 @@ public final class Inbox<R> {
         return messages.isEmpty() && reports.isEmpty() && !hasRequests();
     }
 
-    public boolean hasRequests() {
-        return !proposals.isEmpty() || !reads.isEmpty() || !operations.isEmpty() || abortTransfer.get();
+    /** Only for the thread of the loop. */
+public boolean hasRequests() {
+        if (requested) {
+requested = false;
+if (!proposals.isEmpty() || !reads.isEmpty() || !operations.isEmpty() || abortTransfer.get()) {
+requested = true;
+}
+}
+return requested;
     }
 }

@@ -211,7 +211,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
      */
     public List<Request.Propose<R>> takeCommitted(long fromIndex, long toIndex, LongUnaryOperator terms) {
         committedTerm = terms.applyAsLong(toIndex);
-        List<Request.Propose<R>> committed = new ArrayList<>();
+        List<Request.Propose<R>> committed = byPosition.isEmpty() ? List.of() : new ArrayList<>(1);
         for (long index = fromIndex; index <= toIndex && !byPosition.isEmpty(); index++) {
             long term = terms.applyAsLong(index);
             if (term == 0) {

@@ -58,13 +58,6 @@ abstract class RequestTable<T extends Request> {
 
     /** Fails overdue requests. Returns those to submit again. */
     public final List<T> expire(RaftStatus status, long nowNanos) {
-        while (!open.isEmpty()) {
-            T oldest = open.values().iterator().next();
-            if (nowNanos - oldest.deadlineNanos < 0) {
-                break;
-            }
-            fail(oldest, overdue(oldest, status));
-        }
         if (open.isEmpty() || (nowNanos - nextScanNanos < 0 && nowNanos - firstDeadlineNanos < 0)) {
             return List.of();
         }

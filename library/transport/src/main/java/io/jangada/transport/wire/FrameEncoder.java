@@ -200,8 +200,7 @@ public final class FrameEncoder implements MessageHandler {
         target.putLong(message.leaderCommit());
         putEntries(message.entries());
         if (extensible) {
-            for (Entry entry : message.entries()) {
-                target.putLong(entry.origin());
+            for (int i = 0; i < message.entries().size(); i++) { target.putLong(message.entries().get(i).origin());
             }
         }
     }
@@ -326,8 +325,7 @@ public final class FrameEncoder implements MessageHandler {
 
     private void putEntries(List<Entry> entries) {
         target.putInt(entries.size());
-        for (Entry entry : entries) {
-            EntryCodec.encode(entry, target);
+        for (int i = 0; i < entries.size(); i++) { EntryCodec.encode(entries.get(i), target);
         }
     }
 
