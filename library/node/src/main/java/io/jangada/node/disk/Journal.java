@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * durable with a single sync (group commit).
  *
  * <p>It also writes {@link Checkpoints}, and measures the free disk space: at most every 100 ms while it writes, once a
- * second otherwise.
+ * second otherwise. It reports ample space at most once a second.
  *
  * <p>A failed write or sync is final. The journal reports it and writes nothing more, because after a failed fsync the
  * kernel may have discarded the data, and a second fsync could succeed without it.
@@ -53,6 +53,7 @@ public final class Journal extends SignalledWorker {
     private StorageSpace space = StorageSpace.UNLIMITED;
     private boolean measured;
     private long measuredAtNanos;
+private long reportedAtNanos;
 
     public Journal(Storage storage, Inbox<?> inbox, Meters meters, Clock clock) {
         super("journal");
@@ -200,13 +201,16 @@ public final class Journal extends SignalledWorker {
     private long measureSpace(long nowNanos) {
         Runnable whenLow = whenSpaceIsLow;
         if (!measured || (!space.isUnlimited() && nowNanos - measuredAtNanos >= SPACE_INTERVAL_BUSY_NANOS)) {
-            StorageSpace previous = space;
-            space = storage.space();
-            measured = true;
-            measuredAtNanos = nowNanos;
-            if (!space.equals(previous)) {
-                inbox.report(new Inbox.Space(space));
-            }
+StorageSpace previous = space;
+StorageSpace current = storage.space();
+boolean urgent = !measured || current.level() != SpaceLevel.AMPLE || previous.level() != SpaceLevel.AMPLE;
+measured = true;
+measuredAtNanos = nowNanos;
+if ((urgent || nowNanos - reportedAtNanos >= SPACE_INTERVAL_IDLE_NANOS) && !current.equals(previous)) {
+space = current;
+reportedAtNanos = nowNanos;
+inbox.report(new Inbox.Space(space));
+}
             if (whenLow != null && previous.level() == SpaceLevel.AMPLE && space.level() != SpaceLevel.AMPLE) {
                 whenLow.run();
             }

@@ -74,8 +74,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     public final PeerSurvey survey;
     private @Nullable RestoreSteps restore;
     private volatile @Nullable Failure failure;
-    /** The status after the latest step. */
-    private RaftStatus raftStatus;
+    
 
     private long checkIntervalNanos;
     private boolean checksAreDue = true;
@@ -108,10 +107,10 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.meter = meter;
         this.timers = timers;
         this.clock = clock;
-        this.raftStatus = raft.status();
+        
         this.survey = new PeerSurvey(setup, config, raft, this, inbox, executor, clock);
-        this.disk = new DiskHealth(raftStatus.self());
-        this.status = new PublishedStatus(statusOf(Health.RUNNING), applier::appliedIndex, disk::status, callbacks);
+        this.disk = new DiskHealth(config.raft().self());
+        this.status = new PublishedStatus(statusOf(Health.RUNNING, raft.status()), applier::appliedIndex, disk::status, callbacks);
         this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
         this.initialConfig = config;
         this.checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
@@ -120,12 +119,11 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         executor.delayNanos = () -> timers.slowness.reportNanos(clock.nanoTime());
     }
 
-    private NodeStatus statusOf(Health health) {
+    private NodeStatus statusOf(Health health, RaftStatus ofCore) {
         Failure why = failure;
         Throwable cause = why == null ? null : why.cause();
         return new NodeStatus(
-                health,
-                raftStatus,
+                health, ofCore,
                 applier.appliedIndex(),
                 cause,
                 disk.status(),
@@ -162,7 +160,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     /** Returns the protocol's part of the status. Only for the thread of the loop. */
     RaftStatus raftStatus() {
-        return raftStatus;
+        return status.raft();
     }
 
     /**
@@ -171,10 +169,10 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     @Nullable
     String whyExcluded() {
         if (raft.isRemoved()) {
-            return RequestErrors.removed(raftStatus);
+            return RequestErrors.removed(status.raft());
         }
         NodeId peer = raft.rejectedBy();
-        return peer.isNone() ? null : RequestErrors.rejected(raftStatus.self(), peer);
+        return peer.isNone() ? null : RequestErrors.rejected(status.raft().self(), peer);
     }
 
     CommandAdmission admission() {
@@ -245,9 +243,9 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         if (tookRequests) {
             dueNanos = Math.min(dueNanos, requests.nextDeadline(nowNanos));
         }
-        if (raftStatus.leads()) {
+        if (status.raft().leads()) {
             // The progress of the members must be at most one heartbeat interval old.
-            reports.turnEnded(raft, raftStatus, nowNanos);
+            reports.turnEnded(raft, status.raft(), nowNanos);
         }
         if (timers.isIdle()) {
             dueNanos = Math.min(dueNanos, checkedAtNanos + checkIntervalNanos);
@@ -257,31 +255,31 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     private void runChecks(long startNanos) {
         long probeNanos = Math.min(survey.check(startNanos), timers.measureLateness(checkIntervalNanos, startNanos));
         probeNanos = Math.min(probeNanos, executor.runChecks(this, startNanos));
-        if (!survey.delaysElection() && timers.isTickDue(raftStatus, startNanos)) {
+        if (!survey.delaysElection() && timers.isTickDue(status.raft(), startNanos)) {
             step(TICK);
         }
         long nowNanos = clock.nanoTime();
-        submitter.submit(requests.expire(raftStatus, nowNanos));
-        reports.turnEnded(raft, raftStatus, nowNanos);
+        submitter.submit(requests.expire(status.raft(), nowNanos));
+        reports.turnEnded(raft, status.raft(), nowNanos);
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();
         }
         Event probe =
-                blocked.check(raftStatus, applier.appliedIndex(), admission().rejects(nowNanos), nowNanos);
+                blocked.check(status.raft(), applier.appliedIndex(), admission().rejects(nowNanos), nowNanos);
         if (probe != null) {
             step(probe);
         }
-        Event time = times.dueEntry(raftStatus, nowNanos);
+        Event time = times.dueEntry(status.raft(), nowNanos);
         if (time != null) {
             step(time);
-            times.attempted(raftStatus, nowNanos);
+            times.attempted(status.raft(), nowNanos);
         }
-        meter.measure(raftStatus, reports.progress(), nowNanos);
+        meter.measure(status.raft(), reports.progress(), nowNanos);
         checksAreDue = false;
         checkedAtNanos = nowNanos;
         coreDeadlineNanos = raft.nextDeadline();
         dueNanos = Math.min(times.deadlineNanos(), RestoreSteps.deadlineNanos(inbox.restore(), nowNanos));
-        long tickNanos = survey.delaysElection() ? Long.MAX_VALUE : timers.deadlineNanos(raftStatus);
+        long tickNanos = survey.delaysElection() ? Long.MAX_VALUE : timers.deadlineNanos(status.raft());
         dueNanos = Math.min(dueNanos, Math.min(tickNanos, requests.nextDeadline(nowNanos)));
         dueNanos = Math.min(dueNanos, Math.min(probeNanos, timers.beforeWaiting(nowNanos)));
     }
@@ -349,7 +347,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     }
 
     void publishStatus() {
-        status.update(statusOf(failure == null ? Health.RUNNING : Health.FAILED));
+        status.update(statusOf(failure == null ? Health.RUNNING : Health.FAILED, status.raft()));
     }
 
     private void publishDiskStatus() {
@@ -374,8 +372,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             carryOut(effects, nowNanos);
             Message content = ReplicaMessage.unwrap(message);
             meter.messageHandled(content, nowNanos);
-            reports.received(content, raftStatus, nowNanos);
-            Event transfer = blocked.received(content, raftStatus, nowNanos);
+            reports.received(content, status.raft(), nowNanos);
+            Event transfer = blocked.received(content, status.raft(), nowNanos);
             if (transfer != null) {
                 step(transfer);
             }
@@ -400,21 +398,18 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             fail(stop, new IllegalStateException(stop));
             return;
         }
-        RaftStatus previous = raftStatus;
-        raftStatus = raft.status();
-        boolean changed = !reports.isReported(previous, raftStatus, raft);
+        RaftStatus previous = status.raft();
+        RaftStatus current = raft.status(); boolean changed = !reports.isReported(previous, current, raft);
         // Before the effects, so that the caller of a request that they complete sees its result in the status.
         if (changed) {
-            status.update(statusOf(Health.RUNNING));
-        } else {
-            status.advance(raftStatus);
+            status.update(statusOf(Health.RUNNING, current)); } else { status.advance(current);
         }
         executor.execute(effects, nowNanos);
         checksAreDue |= changed
                 || (!effects.isRoutine() && !effects.refused().isEmpty())
-                || previous.commitIndex() < raftStatus.membership().index();
+                || previous.commitIndex() < current.membership().index();
         if (changed) {
-            statusChanged(previous, raftStatus);
+            statusChanged(previous, current);
         }
     }
 
@@ -445,11 +440,11 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             return;
         }
         failure = new Failure(what, cause);
-        status.update(statusOf(Health.FAILED));
+        status.update(statusOf(Health.FAILED, status.raft()));
         LOG.error(
                 inGroup("node {} has FAILED in term {} and takes no further part in its group: {}"),
-                raftStatus.self(),
-                raftStatus.term(),
+                status.raft().self(),
+                status.raft().term(),
                 what,
                 cause);
         executor.abandon();
@@ -465,7 +460,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     /** Fails all requests, because the node is closed. Called after the thread of the loop has ended. */
     void closed() {
-        status.update(statusOf(Health.CLOSED));
+        status.update(statusOf(Health.CLOSED, status.raft()));
         reports.healthChanged(Health.CLOSED, null);
         failRequests(RequestErrors::closed);
     }

@@ -40,7 +40,11 @@ public final class PublishedStatus {
         this.callbacks = callbacks;
     }
 
-    public NodeStatus current() {
+    public RaftStatus raft() {
+return raft;
+}
+
+public NodeStatus current() {
         return withDisk(latest, disk.get());
     }
 
@@ -69,10 +73,8 @@ public final class PublishedStatus {
 
     /** Replaces the status and calls the listeners, unless the node is closed. */
     public synchronized void update(NodeStatus next) {
-        if (latest.health() == Health.CLOSED) {
-            return;
-        }
         raft = next.raft();
+if (latest.health() == Health.CLOSED) { return; }
         latest = next;
         if (!listeners.isEmpty()) {
             NodeStatus changed = withDisk(next, next.disk());
