@@ -298,7 +298,10 @@ public final class SharedLog implements Closeable {
             checkOpen();
             WriteBatch batch = replica.head().checked(requested);
             replica.addMemberships(batch.entries());
-            change(locked -> locked.append(replica, batch));
+            runOrFail(locked -> {
+locked.append(replica, batch);
+return true;
+});
         } finally {
             lock.unlock();
         }

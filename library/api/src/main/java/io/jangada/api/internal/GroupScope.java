@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 public final class GroupScope implements AutoCloseable {
     private static final ThreadLocal<@Nullable GroupId> CURRENT = new ThreadLocal<>();
 
-    private final @Nullable GroupId previous;
+    private static final GroupScope OUTERMOST = new GroupScope(null);
+
+private final @Nullable GroupId previous;
 
     private GroupScope(@Nullable GroupId previous) {
         this.previous = previous;
@@ -23,9 +25,7 @@ public final class GroupScope implements AutoCloseable {
      * @param group null for a node that runs on no host
      */
     public static GroupScope enter(@Nullable GroupId group) {
-        GroupScope scope = new GroupScope(CURRENT.get());
-        CURRENT.set(group);
-        return scope;
+        GroupId previous = CURRENT.get(); CURRENT.set(group); return previous == null ? OUTERMOST : new GroupScope(previous);
     }
 
     /** Runs a task for a group, or for a node on no host if the group is null. */

@@ -139,7 +139,7 @@ public final class Replicator {
      * @param unheardForNanos the time since each node was heard
      */
     public List<PeerProgress> progress(ToLongFunction<NodeId> unheardForNanos) {
-        List<PeerProgress> progress = new ArrayList<>();
+        List<PeerProgress> progress = new ArrayList<>(peers.size());
         for (Peer peer : peers.values()) {
             progress.add(peer.progress(unheardForNanos.applyAsLong(peer.id())));
         }

@@ -30,10 +30,9 @@ final class IdleCheck {
         this.rounds = rounds;
     }
 
-    boolean check(List<PeerProgress> peers, Predicate<NodeId> inContact) {
-        if (context.log.commitIndex() != context.log.lastIndex()) {
-            return false;
-        }
+    /** Call this only if the whole log is committed. */
+boolean check(List<PeerProgress> peers, Predicate<NodeId> inContact) {
+        
         if (lastIndex != context.log.lastIndex()) {
             lastIndex = context.log.lastIndex();
             completeAtRound.clear();

@@ -68,10 +68,7 @@ public final class SharedJournal extends Rounds {
         }
         boolean wrote = false;
         for (Member member : round) {
-            if (((Journal) member.worker()).writeQueued(nowNanos)) {
-                wrote = true;
-                idleAtNanos = OptionalLong.of(nowNanos + Checkpoints.DELAY_NANOS);
-            }
+            wrote |= ((Journal) member.worker()).writeQueued(nowNanos);
         }
         long startNanos = time.nanoTime();
         for (Member member : round) {
@@ -79,6 +76,7 @@ public final class SharedJournal extends Rounds {
             member.leave(nanos == Long.MAX_VALUE ? nanos : nanos + Math.floorMod(-nanos, GRID_NANOS));
         }
         if (wrote) {
+idleAtNanos = OptionalLong.of(nowNanos + Checkpoints.DELAY_NANOS);
             long endNanos = time.nanoTime();
             syncs.add(endNanos - startNanos, endNanos);
         }

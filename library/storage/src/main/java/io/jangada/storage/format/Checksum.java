@@ -14,19 +14,17 @@ public final class Checksum {
     private Checksum() {}
 
     /**
-     * Returns the checksum of the bytes from this absolute position. Ignores and keeps the position and limit of the
+     * Returns the checksum of the bytes from this absolute position. Ignores and restores the position and limit of the
      * buffer.
      */
     public static int of(ByteBuffer buffer, int from, int length) {
         CRC32C crc = new CRC32C();
-        ByteBuffer bytes = buffer.duplicate().clear();
-        int end = from + length;
-        int at = from;
-        while (at < end) {
-            int to = at + Math.min(PIECE_BYTES, end - at);
-            crc.update(bytes.limit(to).position(at));
-            at = to;
-        }
+        int position = buffer.position();
+int limit = buffer.limit();
+for (int done = 0; done < length; done += PIECE_BYTES) {
+crc.update(buffer.limit(from + done + Math.min(PIECE_BYTES, length - done)).position(from + done));
+}
+buffer.limit(limit).position(position);
         return (int) crc.getValue();
     }
 }

@@ -265,7 +265,7 @@ public final class FrameDecoder {
                 entries[i] = new Entry(entry.index(), entry.term(), entry.type(), entry.payload(), body.getLong());
             }
         }
-        return new AppendRequest(from, to, term, prevLogIndex, prevLogTerm, Arrays.asList(entries), leaderCommit);
+        return new AppendRequest(from, to, term, prevLogIndex, prevLogTerm, List.of(entries), leaderCommit);
     }
 
     private RepairResponse repairResponse(long term, ByteBuffer body) throws MalformedFrameException {

@@ -25,7 +25,10 @@ public final class Protocol {
      */
     static int checksum(ByteBuffer buffer, int from, int to) {
         CRC32C crc = new CRC32C();
-        crc.update(buffer.duplicate().limit(to).position(from));
+        int position = buffer.position();
+int limit = buffer.limit();
+crc.update(buffer.limit(to).position(from));
+buffer.limit(limit).position(position);
         return (int) crc.getValue();
     }
 
