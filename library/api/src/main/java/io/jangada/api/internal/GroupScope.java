@@ -1,6 +1,5 @@
 package io.jangada.api.internal;
 
-import static io.jangada.api.internal.GroupScope.inGroup;
 import io.jangada.api.GroupId;
 import org.jspecify.annotations.Nullable;
 

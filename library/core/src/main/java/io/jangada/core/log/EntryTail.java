@@ -88,7 +88,10 @@ final class EntryTail {
             end++;
             sum += at(end).weight();
         }
-        Entry[] entries = new Entry[(int) (end - from + 1)];
+        if (end == from) {
+return List.of(at(from));
+}
+Entry[] entries = new Entry[(int) (end - from + 1)];
         for (int i = 0; i < entries.length; i++) {
             entries[i] = at(from + i);
         }

@@ -63,7 +63,7 @@ public final class ReadQueue {
 
     /** Removes and returns the reads of all rounds up to this one, which a majority has answered. */
     public List<Confirmed> confirmed(long round) {
-        List<Confirmed> result = new ArrayList<>();
+        List<Confirmed> result = new ArrayList<>(0);
         for (Batch batch = inRounds.peek(); batch != null && batch.round <= round; batch = inRounds.peek()) {
             for (Waiting read : batch.reads) {
                 result.add(new Confirmed(read, batch.readIndex));

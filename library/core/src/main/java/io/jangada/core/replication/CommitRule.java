@@ -20,7 +20,10 @@ public final class CommitRule {
      * @param matchIndex the last entry up to which each voter's durable log equals the leader's
      */
     public static long commitIndex(RaftLog log, Membership membership, long term, ToLongFunction<NodeId> matchIndex) {
-        long majority = Quorum.reachedByMajority(membership, matchIndex);
+        if (log.commitIndex() == log.lastIndex()) {
+return log.commitIndex();
+}
+long majority = Quorum.reachedByMajority(membership, matchIndex);
         // Copies of entries of earlier terms do not count: a later leader could still replace them (Figure 8).
         return majority > log.commitIndex() && log.termAt(majority) == term ? majority : log.commitIndex();
     }

@@ -200,7 +200,8 @@ early = null;
     }
 
     private void accept(AppendRequest message, AppendCheck check) {
-        for (int i = 0; i < check.fresh().size(); i++) { context.append(check.fresh().get(i));
+        for (int i = 0; i < check.fresh().size(); i++) { Entry entry = check.fresh().get(i);
+context.append(entry);
         }
         // Later entries of this log may differ from the leader's (Figure 2, receiver step 5).
         context.log.commitTo(Math.min(message.leaderCommit(), message.lastNewIndex()));

@@ -108,7 +108,7 @@ final List<TransferEnded> transfersEnded = new ArrayList<>();
 
     private final List<Message> messages = new ArrayList<>();
     private final List<Promise> promises = new ArrayList<>(0);
-    private final List<Appended> appended = new ArrayList<>();
+    private final List<Appended> appended = new ArrayList<>(0);
     private final List<ReadReady> readReady = new ArrayList<>();
     private @Nullable SnapshotMeta install;
     private @Nullable MembershipAt membership;

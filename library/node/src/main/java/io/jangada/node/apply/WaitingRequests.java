@@ -118,7 +118,8 @@ final class WaitingRequests<R> {
         delivering = true;
         calls.begin("a callback of propose");
         try {
-            for (Result<R> result : results) {
+            for (int i = 0; i < results.size(); i++) {
+Result<R> result = results.get(i);
                 CommandStages.end(result.proposal().batch);
                 result.proposal().succeed(result.result());
             }
@@ -181,7 +182,8 @@ final class WaitingRequests<R> {
      * requests to the action.
      */
     void relieve(Consumer<Request> action) {
-        for (Result<R> result : results) {
+        for (int i = 0; i < results.size(); i++) {
+Result<R> result = results.get(i);
             if (delivering) {
                 result.proposal().future.succeed(result.result());
             } else {

@@ -120,7 +120,8 @@ final class GroupContacts {
         oldestNanos = nowNanos;
         GroupRow own = row;
         anyWaiting = false;
-        for (NodeId member : members) {
+        for (int i = 0; i < members.size(); i++) {
+NodeId member = members.get(i);
             PeerHost host = heartbeats.peer(member);
             if (own == null || host == null) {
                 continue;
@@ -202,7 +203,8 @@ final class GroupContacts {
             return 0;
         }
         long lagNanos = 0;
-        for (NodeId member : members) {
+        for (int i = 0; i < members.size(); i++) {
+NodeId member = members.get(i);
             PeerHost host = heartbeats.peer(member);
             if (host != null && host.row(group) != null && current.isVoter(member) && !has(member)) {
                 lagNanos = Math.max(lagNanos, host.lagNanos());

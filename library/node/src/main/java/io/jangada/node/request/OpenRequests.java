@@ -22,7 +22,7 @@ public final class OpenRequests<R> {
             List<Request.Read<?>> reads,
             List<? extends GroupOperation> operations) {
         public Batch() {
-            this(new ArrayList<>(), new ArrayList<>(), List.of());
+            this(new ArrayList<>(0), new ArrayList<>(0), List.of());
         }
     }
 

@@ -53,7 +53,7 @@ public final class Outbox {
                 sending.set(false);
             }
         }
-        List<Rounds> owners = new ArrayList<>(0);
+        List<Rounds> owners = new ArrayList<>(2);
         for (Runnable signal = signals.poll(); signal != null; signal = signals.poll()) {
             if (!(signal instanceof Rounds.Member member)) {
                 signal.run();

@@ -85,8 +85,9 @@ public class Rounds extends SignalledWorker {
         if (size > 0) {
             runSteps(size, nowNanos);
         }
-        outbox.handOver();
-        return ready.isEmpty() ? nextAlarmNanos() : nowNanos;
+if (!outbox.isEmpty()) {
+outbox.handOver();
+} return ready.isEmpty() ? nextAlarmNanos() : nowNanos;
     }
 
     /** Runs the steps of at most this many members of {@link #nextReady}. */
