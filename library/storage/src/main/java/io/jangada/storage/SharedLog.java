@@ -299,9 +299,9 @@ public final class SharedLog implements Closeable {
             WriteBatch batch = replica.head().checked(requested);
             replica.addMemberships(batch.entries());
             runOrFail(locked -> {
-locked.append(replica, batch);
-return true;
-});
+                locked.append(replica, batch);
+                return true;
+            });
         } finally {
             lock.unlock();
         }

@@ -12,7 +12,7 @@ public final class GroupScope implements AutoCloseable {
 
     private static final GroupScope OUTERMOST = new GroupScope(null);
 
-private final @Nullable GroupId previous;
+    private final @Nullable GroupId previous;
 
     private GroupScope(@Nullable GroupId previous) {
         this.previous = previous;
@@ -24,7 +24,9 @@ private final @Nullable GroupId previous;
      * @param group null for a node that runs on no host
      */
     public static GroupScope enter(@Nullable GroupId group) {
-        GroupId previous = CURRENT.get(); CURRENT.set(group); return previous == null ? OUTERMOST : new GroupScope(previous);
+        GroupId previous = CURRENT.get();
+        CURRENT.set(group);
+        return previous == null ? OUTERMOST : new GroupScope(previous);
     }
 
     /** Runs a task for a group, or for a node on no host if the group is null. */

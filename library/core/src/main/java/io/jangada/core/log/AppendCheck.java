@@ -60,7 +60,7 @@ public record AppendCheck(Verdict verdict, long truncateAfter, List<Entry> fresh
         long index = request.prevLogIndex();
         long term = request.prevLogTerm();
         for (int i = 0; i < request.entries().size(); i++) {
-Entry entry = request.entries().get(i);
+            Entry entry = request.entries().get(i);
             if (entry.index() != ++index || entry.term() < term) {
                 return false;
             }

@@ -89,9 +89,9 @@ final class EntryTail {
             sum += at(end).weight();
         }
         if (end == from) {
-return List.of(at(from));
-}
-Entry[] entries = new Entry[(int) (end - from + 1)];
+            return List.of(at(from));
+        }
+        Entry[] entries = new Entry[(int) (end - from + 1)];
         for (int i = 0; i < entries.length; i++) {
             entries[i] = at(from + i);
         }

@@ -138,9 +138,9 @@ public record Membership(
     /** Returns all members, sorted by ID. */
     public List<NodeId> members() {
         if (outgoing.isEmpty() && learners.isEmpty()) {
-return voters;
-}
-TreeSet<NodeId> all = new TreeSet<>(voters);
+            return voters;
+        }
+        TreeSet<NodeId> all = new TreeSet<>(voters);
         all.addAll(outgoing);
         all.addAll(learners);
         return List.copyOf(all);

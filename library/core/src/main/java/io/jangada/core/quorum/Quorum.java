@@ -37,7 +37,9 @@ public final class Quorum {
 
     private static boolean isMajority(List<NodeId> voters, Predicate<NodeId> test) {
         int count = 0;
-        for (int i = 0; i < voters.size(); i++) { count += test.test(voters.get(i)) ? 1 : 0; }
+        for (int i = 0; i < voters.size(); i++) {
+            count += test.test(voters.get(i)) ? 1 : 0;
+        }
         return count >= majority(voters.size());
     }
 

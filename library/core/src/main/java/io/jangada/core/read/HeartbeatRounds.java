@@ -18,26 +18,26 @@ public final class HeartbeatRounds {
     private static final int MAX_OPEN_ROUNDS = 1024;
 
     /** The latest signs of one node. */
-private final class Heard {
-long round;
-boolean confirmed;
-long confirmedAtNanos = startNanos;
+    private final class Heard {
+        long round;
+        boolean confirmed;
+        long confirmedAtNanos = startNanos;
 
-/** A contact outside of this group shows that a node is alive, but proves nothing for reads and leases. */
-boolean hasContact;
+        /** A contact outside of this group shows that a node is alive, but proves nothing for reads and leases. */
+        boolean hasContact;
 
-long contactAtNanos;
-}
+        long contactAtNanos;
+    }
 
-private final Supplier<Membership> membership;
+    private final Supplier<Membership> membership;
     private final NodeId self;
     private final long[] sentAtNanos = new long[MAX_OPEN_ROUNDS];
-private final Map<NodeId, Heard> heard = new HashMap<>();
+    private final Map<NodeId, Heard> heard = new HashMap<>();
     private long intervalNanos;
     private final EntryTimes entries;
     private final long startNanos;
     private final Heard never;
-private long round;
+    private long round;
 
     /**
      * Creates the rounds of a leader that has just been elected. The election counts as a confirmation.
@@ -50,7 +50,7 @@ private long round;
         this.intervalNanos = intervalNanos;
         this.entries = new EntryTimes(intervalNanos / 16);
         this.startNanos = nowNanos;
-this.never = new Heard();
+        this.never = new Heard();
     }
 
     /** Starts a round and returns its number. */
@@ -62,30 +62,30 @@ this.never = new Heard();
 
     /** Records a response to a round. Unknown round numbers are ignored. */
     public void answered(NodeId node, long answered) {
-if (answered <= answeredRound(node) || answered > round) {
-return;
-}
-update(node).round = answered;
+        if (answered <= answeredRound(node) || answered > round) {
+            return;
+        }
+        update(node).round = answered;
         if (round - answered < MAX_OPEN_ROUNDS) {
             confirm(node, sentAtNanos[(int) (answered % MAX_OPEN_ROUNDS)]);
         }
     }
 
     private void confirm(NodeId node, long atNanos) {
-Heard known = update(node);
-if (!known.confirmed || atNanos - known.confirmedAtNanos > 0) {
-known.confirmed = true;
-known.confirmedAtNanos = atNanos;
-}
-}
+        Heard known = update(node);
+        if (!known.confirmed || atNanos - known.confirmedAtNanos > 0) {
+            known.confirmed = true;
+            known.confirmedAtNanos = atNanos;
+        }
+    }
 
-private Heard of(NodeId node) {
-return heard.getOrDefault(node, never);
-}
+    private Heard of(NodeId node) {
+        return heard.getOrDefault(node, never);
+    }
 
-private Heard update(NodeId node) {
-return heard.computeIfAbsent(node, unknown -> new Heard());
-}
+    private Heard update(NodeId node) {
+        return heard.computeIfAbsent(node, unknown -> new Heard());
+    }
 
     /** Discards all responses of a node, because another replica has its id from now on. */
     public void forget(NodeId node) {
@@ -117,20 +117,19 @@ return heard.computeIfAbsent(node, unknown -> new Heard());
 
     /** Returns the latest round that a majority has answered, including the leader. */
     public long confirmedRound() {
-        return Quorum.reachedByMajority(
-                membership.get(), node -> node.equals(self) ? round : of(node).round);
+        return Quorum.reachedByMajority(membership.get(), node -> node.equals(self) ? round : of(node).round);
     }
 
     /** Returns the time since a majority certainly followed this leader. */
     public long unconfirmedForNanos(long nowNanos) {
-return -Quorum.reachedByMajority(membership.get(), node -> -unansweredForNanos(node, nowNanos));
-}
+        return -Quorum.reachedByMajority(membership.get(), node -> -unansweredForNanos(node, nowNanos));
+    }
 
     /** See {@link io.jangada.core.Raft#contact}. */
     public void contact(NodeId node, long atNanos) {
         Heard known = update(node);
-known.hasContact = true;
-known.contactAtNanos = atNanos;
+        known.hasContact = true;
+        known.contactAtNanos = atNanos;
     }
 
     /** Returns whether any {@link #contact} was reported. */
@@ -147,7 +146,7 @@ known.contactAtNanos = atNanos;
     public long unheardForNanos(NodeId node, long nowNanos) {
         long unanswered = unansweredForNanos(node, nowNanos);
         Heard known = of(node);
-return known.hasContact ? Math.min(unanswered, nowNanos - known.contactAtNanos) : unanswered;
+        return known.hasContact ? Math.min(unanswered, nowNanos - known.contactAtNanos) : unanswered;
     }
 
     /** Returns the time since the latest message was sent that this node has answered, or since the election. */

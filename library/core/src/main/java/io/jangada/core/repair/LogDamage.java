@@ -308,7 +308,7 @@ public final class LogDamage {
      */
     public void clearIfRegained() {
         long durable = log.persistedIndex();
-if (!acknowledged.equals(NOWHERE) && !acknowledged.isAfter(new LogPosition(durable, log.termAt(durable)))) {
+        if (!acknowledged.equals(NOWHERE) && !acknowledged.isAfter(new LogPosition(durable, log.termAt(durable)))) {
             acknowledged = NOWHERE;
             writes.acknowledged(Promised.NOTHING);
         }

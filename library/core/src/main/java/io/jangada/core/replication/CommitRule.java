@@ -21,9 +21,9 @@ public final class CommitRule {
      */
     public static long commitIndex(RaftLog log, Membership membership, long term, ToLongFunction<NodeId> matchIndex) {
         if (log.commitIndex() == log.lastIndex()) {
-return log.commitIndex();
-}
-long majority = Quorum.reachedByMajority(membership, matchIndex);
+            return log.commitIndex();
+        }
+        long majority = Quorum.reachedByMajority(membership, matchIndex);
         // Copies of entries of earlier terms do not count: a later leader could still replace them (Figure 8).
         return majority > log.commitIndex() && log.termAt(majority) == term ? majority : log.commitIndex();
     }

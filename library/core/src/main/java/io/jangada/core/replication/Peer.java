@@ -321,7 +321,8 @@ final class Peer {
             return;
         }
         long weight = 0;
-        for (int i = 0; i < entries.size(); i++) { weight += entries.get(i).weight();
+        for (int i = 0; i < entries.size(); i++) {
+            weight += entries.get(i).weight();
         }
         nextIndex += entries.size();
         inflights.add(nextIndex - 1, weight, nowNanos);

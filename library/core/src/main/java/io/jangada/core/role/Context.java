@@ -1,6 +1,5 @@
 package io.jangada.core.role;
 
-import java.util.Objects;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Recovered;
 import io.jangada.core.election.ElectionTimer;
@@ -30,6 +29,7 @@ import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -59,10 +59,10 @@ final class Context {
     /** The nodes whose hosts want no leadership. */
     Set<NodeId> draining = Set.of();
 
-/** The timeouts by which this node stands for election later than others, and their inputs. */
-private record Turns(Membership membership, Set<NodeId> draining, int count) {}
+    /** The timeouts by which this node stands for election later than others, and their inputs. */
+    private record Turns(Membership membership, Set<NodeId> draining, int count) {}
 
-private Turns turns = new Turns(Membership.NONE, draining, 0);
+    private Turns turns = new Turns(Membership.NONE, draining, 0);
 
     private HardState hardState;
     private boolean stopped;
@@ -396,14 +396,14 @@ private Turns turns = new Turns(Membership.NONE, draining, 0);
      * member that should not lead also comes after the voters that wait for this reason.
      */
     long electionTimeoutNanos() {
-if (!Objects.equals(turns.membership, membership()) || !turns.draining.equals(draining)) {
-turns = new Turns(membership(), draining, countTurns());
-}
-return timer.electionTimeoutNanos() + turns.count * config.timing().electionTimeoutMinNanos();
-}
+        if (!Objects.equals(turns.membership, membership()) || !turns.draining.equals(draining)) {
+            turns = new Turns(membership(), draining, countTurns());
+        }
+        return timer.electionTimeoutNanos() + turns.count * config.timing().electionTimeoutMinNanos();
+    }
 
-private int countTurns() {
-Membership current = membership();
+    private int countTurns() {
+        Membership current = membership();
         int own = current.infoOf(self()).priority();
         int lowestAbove = Integer.MAX_VALUE;
         int highest = own;
@@ -413,7 +413,7 @@ Membership current = membership();
             highest = Math.max(highest, priority);
         }
         int count = highest == own ? 0 : own < 0 && lowestAbove < highest ? 2 : 1;
-return draining.contains(self()) && !isOnlyVoter() ? DRAINING_TURNS : count;
+        return draining.contains(self()) && !isOnlyVoter() ? DRAINING_TURNS : count;
     }
 
     /**

@@ -102,9 +102,9 @@ final class Follower extends NonLeader {
 
     private void heardFromLeader(NodeId node) {
         if (!node.equals(leader)) {
-leader = node;
-}
-early = null;
+            leader = node;
+        }
+        early = null;
         leaderHeardAtNanos = context.now();
         context.followerLease.renew(context.now());
         electionDeadlineNanos = context.now() + context.electionTimeoutNanos();
@@ -200,8 +200,9 @@ early = null;
     }
 
     private void accept(AppendRequest message, AppendCheck check) {
-        for (int i = 0; i < check.fresh().size(); i++) { Entry entry = check.fresh().get(i);
-context.append(entry);
+        for (int i = 0; i < check.fresh().size(); i++) {
+            Entry entry = check.fresh().get(i);
+            context.append(entry);
         }
         // Later entries of this log may differ from the leader's (Figure 2, receiver step 5).
         context.log.commitTo(Math.min(message.leaderCommit(), message.lastNewIndex()));

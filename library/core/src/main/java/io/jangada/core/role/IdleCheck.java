@@ -31,8 +31,8 @@ final class IdleCheck {
     }
 
     /** Call this only if the whole log is committed. */
-boolean check(List<PeerProgress> peers, Predicate<NodeId> inContact) {
-        
+    boolean check(List<PeerProgress> peers, Predicate<NodeId> inContact) {
+
         if (lastIndex != context.log.lastIndex()) {
             lastIndex = context.log.lastIndex();
             completeAtRound.clear();

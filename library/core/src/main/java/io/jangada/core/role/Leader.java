@@ -146,7 +146,8 @@ final class Leader extends ActiveRole {
 
     @Override
     boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
-        return context.log.commitIndex() == context.log.lastIndex() && idle.check(progress(nowNanos), inContact)
+        return context.log.commitIndex() == context.log.lastIndex()
+                && idle.check(progress(nowNanos), inContact)
                 && reads.isEmpty()
                 && !transfer.blocksWork()
                 && !witnesses.hasOfferFor(inContact)

@@ -99,7 +99,7 @@ final class PeerHistories {
 
     void endStep() {
         if (!Objects.equals(announced, context.memberships.latest())) {
-announced = context.memberships.latest();
+            announced = context.memberships.latest();
             context.others().forEach(this::announce);
         }
     }

@@ -1,12 +1,12 @@
 package io.jangada.core.role;
 
-import java.util.HashMap;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.core.step.Event;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -57,7 +57,7 @@ final class SenderFilter {
         }
         Membership membership = context.membership();
         boolean known = membership.isMember(message.from()) || membership.isNone();
-if (!known) {
+        if (!known) {
             membership = context.damage.knownMembership();
         }
         if (context.incarnations.isWrong(membership, message.from())) {

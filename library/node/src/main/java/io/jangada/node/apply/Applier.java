@@ -265,7 +265,7 @@ public final class Applier<R> extends SignalledWorker {
     private void apply(ApplyQueue.Commit<R> commit) throws IOException {
         rereadMemberships(Math.min(commit.toIndex(), trigger.index()));
         for (int i = 0; i < commit.entries().size(); i++) {
-Entry entry = commit.entries().get(i);
+            Entry entry = commit.entries().get(i);
             // Earlier entries may have left the memory before these were taken.
             applyFromDisk(entry.index() - 1);
             apply(entry);

@@ -67,7 +67,9 @@ final class WaitingRequests<R> {
     }
 
     void add(List<Request.Propose<R>> next) {
-        for (int i = 0; i < next.size(); i++) { proposals.add(next.get(i)); }
+        for (int i = 0; i < next.size(); i++) {
+            proposals.add(next.get(i));
+        }
     }
 
     void add(Request.Read<?> read) {
@@ -119,7 +121,7 @@ final class WaitingRequests<R> {
         calls.begin("a callback of propose");
         try {
             for (int i = 0; i < results.size(); i++) {
-Result<R> result = results.get(i);
+                Result<R> result = results.get(i);
                 CommandStages.end(result.proposal().batch);
                 result.proposal().succeed(result.result());
             }
@@ -183,7 +185,7 @@ Result<R> result = results.get(i);
      */
     void relieve(Consumer<Request> action) {
         for (int i = 0; i < results.size(); i++) {
-Result<R> result = results.get(i);
+            Result<R> result = results.get(i);
             if (delivering) {
                 result.proposal().future.succeed(result.result());
             } else {

@@ -53,7 +53,7 @@ public final class Journal extends SignalledWorker {
     private StorageSpace space = StorageSpace.UNLIMITED;
     private boolean measured;
     private long measuredAtNanos;
-private long reportedAtNanos;
+    private long reportedAtNanos;
 
     public Journal(Storage storage, Inbox<?> inbox, Meters meters, Clock clock) {
         super("journal");
@@ -201,16 +201,16 @@ private long reportedAtNanos;
     private long measureSpace(long nowNanos) {
         Runnable whenLow = whenSpaceIsLow;
         if (!measured || (!space.isUnlimited() && nowNanos - measuredAtNanos >= SPACE_INTERVAL_BUSY_NANOS)) {
-StorageSpace previous = space;
-StorageSpace current = storage.space();
-boolean urgent = !measured || current.level() != SpaceLevel.AMPLE || previous.level() != SpaceLevel.AMPLE;
-measured = true;
-measuredAtNanos = nowNanos;
-if ((urgent || nowNanos - reportedAtNanos >= SPACE_INTERVAL_IDLE_NANOS) && !current.equals(previous)) {
-space = current;
-reportedAtNanos = nowNanos;
-inbox.report(new Inbox.Space(space));
-}
+            StorageSpace previous = space;
+            StorageSpace current = storage.space();
+            boolean urgent = !measured || current.level() != SpaceLevel.AMPLE || previous.level() != SpaceLevel.AMPLE;
+            measured = true;
+            measuredAtNanos = nowNanos;
+            if ((urgent || nowNanos - reportedAtNanos >= SPACE_INTERVAL_IDLE_NANOS) && !current.equals(previous)) {
+                space = current;
+                reportedAtNanos = nowNanos;
+                inbox.report(new Inbox.Space(space));
+            }
             if (whenLow != null && previous.level() == SpaceLevel.AMPLE && space.level() != SpaceLevel.AMPLE) {
                 whenLow.run();
             }

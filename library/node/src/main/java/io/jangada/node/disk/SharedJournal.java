@@ -76,7 +76,7 @@ public final class SharedJournal extends Rounds {
             member.leave(nanos == Long.MAX_VALUE ? nanos : nanos + Math.floorMod(-nanos, GRID_NANOS));
         }
         if (wrote) {
-idleAtNanos = OptionalLong.of(nowNanos + Checkpoints.DELAY_NANOS);
+            idleAtNanos = OptionalLong.of(nowNanos + Checkpoints.DELAY_NANOS);
             long endNanos = time.nanoTime();
             syncs.add(endNanos - startNanos, endNanos);
         }

@@ -121,7 +121,7 @@ final class GroupContacts {
         GroupRow own = row;
         anyWaiting = false;
         for (int i = 0; i < members.size(); i++) {
-NodeId member = members.get(i);
+            NodeId member = members.get(i);
             PeerHost host = heartbeats.peer(member);
             if (own == null || host == null) {
                 continue;
@@ -204,7 +204,7 @@ NodeId member = members.get(i);
         }
         long lagNanos = 0;
         for (int i = 0; i < members.size(); i++) {
-NodeId member = members.get(i);
+            NodeId member = members.get(i);
             PeerHost host = heartbeats.peer(member);
             if (host != null && host.row(group) != null && current.isVoter(member) && !has(member)) {
                 lagNanos = Math.max(lagNanos, host.lagNanos());

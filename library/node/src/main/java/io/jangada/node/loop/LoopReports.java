@@ -1,6 +1,5 @@
 package io.jangada.node.loop;
 
-import java.util.Objects;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.DiskStatus;
@@ -23,6 +22,7 @@ import io.jangada.node.observe.PublishedProgress;
 import io.jangada.node.request.RequestErrors;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

@@ -74,7 +74,6 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     public final PeerSurvey survey;
     private @Nullable RestoreSteps restore;
     private volatile @Nullable Failure failure;
-    
 
     private long checkIntervalNanos;
     private boolean checksAreDue = true;
@@ -107,10 +106,11 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.meter = meter;
         this.timers = timers;
         this.clock = clock;
-        
+
         this.survey = new PeerSurvey(setup, config, raft, this, inbox, executor, clock);
         this.disk = new DiskHealth(config.raft().self());
-        this.status = new PublishedStatus(statusOf(Health.RUNNING, raft.status()), applier::appliedIndex, disk::status, callbacks);
+        this.status = new PublishedStatus(
+                statusOf(Health.RUNNING, raft.status()), applier::appliedIndex, disk::status, callbacks);
         this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
         this.initialConfig = config;
         this.checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
@@ -123,7 +123,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         Failure why = failure;
         Throwable cause = why == null ? null : why.cause();
         return new NodeStatus(
-                health, ofCore,
+                health,
+                ofCore,
                 applier.appliedIndex(),
                 cause,
                 disk.status(),
@@ -399,10 +400,13 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             return;
         }
         RaftStatus previous = status.raft();
-        RaftStatus current = raft.status(); boolean changed = !reports.isReported(previous, current, raft);
+        RaftStatus current = raft.status();
+        boolean changed = !reports.isReported(previous, current, raft);
         // Before the effects, so that the caller of a request that they complete sees its result in the status.
         if (changed) {
-            status.update(statusOf(Health.RUNNING, current)); } else { status.advance(current);
+            status.update(statusOf(Health.RUNNING, current));
+        } else {
+            status.advance(current);
         }
         executor.execute(effects, nowNanos);
         checksAreDue |= changed

@@ -186,7 +186,8 @@ final class RequestSubmitter<R> {
         if (!batch.reads().isEmpty()) {
             submitReads(batch.reads());
         }
-        for (int i = 0; i < batch.operations().size(); i++) { submit(batch.operations().get(i));
+        for (int i = 0; i < batch.operations().size(); i++) {
+            submit(batch.operations().get(i));
         }
     }
 

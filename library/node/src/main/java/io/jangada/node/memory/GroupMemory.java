@@ -123,7 +123,8 @@ public final class GroupMemory {
 
     public static long weightOf(List<Entry> entries) {
         long weight = 0;
-        for (int i = 0; i < entries.size(); i++) { weight += entries.get(i).weight();
+        for (int i = 0; i < entries.size(); i++) {
+            weight += entries.get(i).weight();
         }
         return weight;
     }

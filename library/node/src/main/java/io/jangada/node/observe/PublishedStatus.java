@@ -41,10 +41,10 @@ public final class PublishedStatus {
     }
 
     public RaftStatus raft() {
-return raft;
-}
+        return raft;
+    }
 
-public NodeStatus current() {
+    public NodeStatus current() {
         return withDisk(latest, disk.get());
     }
 
@@ -74,7 +74,9 @@ public NodeStatus current() {
     /** Replaces the status and calls the listeners, unless the node is closed. */
     public synchronized void update(NodeStatus next) {
         raft = next.raft();
-if (latest.health() == Health.CLOSED) { return; }
+        if (latest.health() == Health.CLOSED) {
+            return;
+        }
         latest = next;
         if (!listeners.isEmpty()) {
             NodeStatus changed = withDisk(next, next.disk());

@@ -84,9 +84,9 @@ public final class Inbox<R> {
     private final AtomicReference<@Nullable RestoreRequest> restore = new AtomicReference<>();
     private final AtomicBoolean abortTransfer = new AtomicBoolean();
     /** Set after each request, so that most turns need not visit the queues of requests. */
-private volatile boolean requested;
+    private volatile boolean requested;
 
-private volatile Runnable signal = () -> {};
+    private volatile Runnable signal = () -> {};
 
     /** @param host null if the node runs on no host. A host has many nodes, so their queues start small. */
     public Inbox(int capacity, @Nullable HostMemory host) {
@@ -109,7 +109,8 @@ private volatile Runnable signal = () -> {};
     /** Queues a command and those that {@linkplain Request.Propose#follow follow} it, or a barrier. */
     public void add(Ordered<R> first, int count, long weight) {
         count(count, weight);
-        proposals.add(first); signalRequest();
+        proposals.add(first);
+        signalRequest();
     }
 
     /** Counts commands or barriers that enter the queue, or that leave it if the numbers are negative. */
@@ -176,27 +177,32 @@ private volatile Runnable signal = () -> {};
 
     /** Asks the loop to abort the current leadership transfer. */
     public void abortTransfer() {
-        abortTransfer.set(true); signalRequest();
+        abortTransfer.set(true);
+        signalRequest();
     }
 
     /** Queues a message. Without room for it, the message is lost as on a network, and the protocol repeats it. */
     public void receive(Message message) {
-        if (memory.admits(message) && !messages.offer(message)) { memory.release(message); }
-signal.run();
+        if (memory.admits(message) && !messages.offer(message)) {
+            memory.release(message);
+        }
+        signal.run();
     }
 
     private <T> boolean offer(Queue<T> queue, T item) {
         if (!queue.offer(item)) {
             return false;
         }
-        signalRequest(); return true; }
+        signalRequest();
+        return true;
+    }
 
-private void signalRequest() {
-if (!requested) {
-requested = true;
-}
-signal.run();
-}
+    private void signalRequest() {
+        if (!requested) {
+            requested = true;
+        }
+        signal.run();
+    }
 
     public void persisted(long sequence, @Nullable Outbox outbox) {
         reports.add(new Persisted(sequence));
@@ -269,13 +275,13 @@ signal.run();
     }
 
     /** Only for the thread of the loop. */
-public boolean hasRequests() {
+    public boolean hasRequests() {
         if (requested) {
-requested = false;
-if (!proposals.isEmpty() || !reads.isEmpty() || !operations.isEmpty() || abortTransfer.get()) {
-requested = true;
-}
-}
-return requested;
+            requested = false;
+            if (!proposals.isEmpty() || !reads.isEmpty() || !operations.isEmpty() || abortTransfer.get()) {
+                requested = true;
+            }
+        }
+        return requested;
     }
 }

@@ -50,7 +50,8 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
     }
 
     /** Records that a leader has appended a change to its log. */
-    public void appended(Effects.Appended position) { GroupOperation.Change change = open.isEmpty() ? null : open.get(position.requestId());
+    public void appended(Effects.Appended position) {
+        GroupOperation.Change change = open.isEmpty() ? null : open.get(position.requestId());
         if (change != null && !change.isHeld() && change.index == 0) {
             change.index = position.index();
             change.entryTerm = position.term();
@@ -59,9 +60,9 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
 
     /** Looks for the unanswered changes among new entries of the log. */
     public void written(List<Entry> entries) {
-if (open.isEmpty()) {
-return;
-}
+        if (open.isEmpty()) {
+            return;
+        }
         for (GroupOperation.Change change : open.values()) {
             for (Entry entry : entries) {
                 if (entry.origin() == Origins.of(self, change.id) && entry.type() == EntryType.MEMBERSHIP) {

@@ -137,7 +137,9 @@ public final class OpenRequests<R> {
     }
 
     private <T extends Request> List<T> renumbered(RequestTable<T> table, List<T> again) {
-        for (int i = 0; i < again.size(); i++) { table.put(nextId++, again.get(i)); }
+        for (int i = 0; i < again.size(); i++) {
+            table.put(nextId++, again.get(i));
+        }
         return again;
     }
 
@@ -152,7 +154,8 @@ public final class OpenRequests<R> {
 
     public long nextDeadline(long nowNanos) {
         long next = Long.MAX_VALUE;
-        for (int i = 0; i < tables.size(); i++) { next = Math.min(next, tables.get(i).nextDeadline(nowNanos));
+        for (int i = 0; i < tables.size(); i++) {
+            next = Math.min(next, tables.get(i).nextDeadline(nowNanos));
         }
         return next;
     }

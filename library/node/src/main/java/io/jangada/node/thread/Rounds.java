@@ -85,9 +85,10 @@ public class Rounds extends SignalledWorker {
         if (size > 0) {
             runSteps(size, nowNanos);
         }
-if (!outbox.isEmpty()) {
-outbox.handOver();
-} return ready.isEmpty() ? nextAlarmNanos() : nowNanos;
+        if (!outbox.isEmpty()) {
+            outbox.handOver();
+        }
+        return ready.isEmpty() ? nextAlarmNanos() : nowNanos;
     }
 
     /** Runs the steps of at most this many members of {@link #nextReady}. */

@@ -20,11 +20,12 @@ public final class Checksum {
     public static int of(ByteBuffer buffer, int from, int length) {
         CRC32C crc = new CRC32C();
         int position = buffer.position();
-int limit = buffer.limit();
-for (int done = 0; done < length; done += PIECE_BYTES) {
-crc.update(buffer.limit(from + done + Math.min(PIECE_BYTES, length - done)).position(from + done));
-}
-buffer.limit(limit).position(position);
+        int limit = buffer.limit();
+        for (int done = 0; done < length; done += PIECE_BYTES) {
+            crc.update(buffer.limit(from + done + Math.min(PIECE_BYTES, length - done))
+                    .position(from + done));
+        }
+        buffer.limit(limit).position(position);
         return (int) crc.getValue();
     }
 }

@@ -35,7 +35,7 @@ public record GroupTable(long from, long lastReplica, List<TableRow> rows) {
         int bodyAt = at + RecordHeader.BYTES;
         target.position(bodyAt);
         byte[] encoded = new byte[TableRow.MAX_BYTES];
-rows.forEach(row -> target.put(encoded, 0, row.encode(encoded)));
+        rows.forEach(row -> target.put(encoded, 0, row.encode(encoded)));
         int length = target.position() - bodyAt;
         Zeros.put(target, at + RecordHeader.sizeOf(length) - target.position());
         int checksum = Checksum.of(target, bodyAt, length);

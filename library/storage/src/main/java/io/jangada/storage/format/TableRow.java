@@ -44,40 +44,42 @@ public record TableRow(
     }
 
     /** Writes this row to the start of the array, and returns its length. */
-int encode(byte[] target) {
- int at = put(target,0, flags | (promised.isNothing() ? 0 : RecordHeader.PROMISED));
-at = put(target, at, last.replica());
-at = put(target, at, last.sequence());
-at = put(target, at, last.sequence() - last.synced());
-at = put(target, at, group.value());
-at = put(target, at, folderId);
-at = put(target, at, summary.lastIndex());
-at = put(target, at, summary.lastTerm());
-at = put(target, at, summary.runStart());
-at = put(target, at, summary.fingerprint());
-at = put(target, at, summary.hardState().term());
-at = put(target, at, summary.hardState().votedFor().value());
-at = put(target, at, summary.baseIndex());
-at = put(target, at, summary.baseTerm());
-at = put(target, at, summary.truncation().sequence());
-at = put(target, at, summary.truncation().index());
-at = put(target, at, summary.truncation().before());
-at = put(target, at, committed);
-return promised.isNothing() ? at : put(target, put(target, at, promised.certain()), promised.possible());
-}
+    int encode(byte[] target) {
+        int at = put(target, 0, flags | (promised.isNothing() ? 0 : RecordHeader.PROMISED));
+        at = put(target, at, last.replica());
+        at = put(target, at, last.sequence());
+        at = put(target, at, last.sequence() - last.synced());
+        at = put(target, at, group.value());
+        at = put(target, at, folderId);
+        at = put(target, at, summary.lastIndex());
+        at = put(target, at, summary.lastTerm());
+        at = put(target, at, summary.runStart());
+        at = put(target, at, summary.fingerprint());
+        at = put(target, at, summary.hardState().term());
+        at = put(target, at, summary.hardState().votedFor().value());
+        at = put(target, at, summary.baseIndex());
+        at = put(target, at, summary.baseTerm());
+        at = put(target, at, summary.truncation().sequence());
+        at = put(target, at, summary.truncation().index());
+        at = put(target, at, summary.truncation().before());
+        at = put(target, at, committed);
+        return promised.isNothing() ? at : put(target, put(target, at, promised.certain()), promised.possible());
+    }
 
-private static int put(byte[] target, int at, LogPosition position) {
-return put(target, put(target, at, position.index()), position.term());
-}
+    private static int put(byte[] target, int at, LogPosition position) {
+        return put(target, put(target, at, position.index()), position.term());
+    }
 
     /** Writes 7 bits in each byte, the lowest first. The highest bit of a byte says that another byte follows. */
-    private static int put(byte[] target, int from, long value) { int at = from;
+    private static int put(byte[] target, int from, long value) {
+        int at = from;
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             target[at++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        target[at] = (byte) rest; return at + 1;
+        target[at] = (byte) rest;
+        return at + 1;
     }
 
     /**

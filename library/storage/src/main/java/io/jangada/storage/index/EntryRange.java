@@ -23,8 +23,8 @@ final class EntryRange {
     private long lastIndex;
     private long fingerprint;
 
-/** The result of {@link #liveBytes}, or a negative number if the extents must be counted again. */
-private long liveBytes;
+    /** The result of {@link #liveBytes}, or a negative number if the extents must be counted again. */
+    private long liveBytes;
     /** True if the next record does not directly follow the previous one in the segment. */
     private boolean interrupted;
 
@@ -101,11 +101,11 @@ private long liveBytes;
 
     /** Returns an estimate of the disk space that the entries need. */
     long liveBytes() {
-if (liveBytes < 0) {
-liveBytes = extents.stream().mapToLong(Extent::liveBytes).sum();
-}
-return liveBytes;
-}
+        if (liveBytes < 0) {
+            liveBytes = extents.stream().mapToLong(Extent::liveBytes).sum();
+        }
+        return liveBytes;
+    }
 
     /** Returns the first extent in this segment that has entries after this index, or null. */
     @Nullable
@@ -120,7 +120,7 @@ return liveBytes;
 
     /** Sets a new location for the first entries of an extent of a shared log. */
     void move(long first, int count, RecordPlace place) {
-liveBytes = -1;
+        liveBytes = -1;
         int at = numberOfExtent(first);
         Extent source = extents.get(at);
         long last = first + count - 1;
@@ -153,8 +153,8 @@ liveBytes = -1;
             interrupted = false;
         }
         long before = last.liveBytes();
-last.append(place, count, shared);
-liveBytes += liveBytes < 0 ? 0 : last.liveBytes() - before;
+        last.append(place, count, shared);
+        liveBytes += liveBytes < 0 ? 0 : last.liveBytes() - before;
         lastIndex += count;
     }
 
@@ -165,7 +165,7 @@ liveBytes += liveBytes < 0 ? 0 : last.liveBytes() - before;
 
     /** Removes the entries after this index, which must be in the range or be the base. */
     void truncate(long after) {
-liveBytes = -1;
+        liveBytes = -1;
         while (!extents.isEmpty() && extents.get(extents.size() - 1).firstIndex() > after) {
             extents.remove(extents.size() - 1);
         }
@@ -181,7 +181,7 @@ liveBytes = -1;
 
     /** Removes the entries up to this one. It must be in the range or be the base, and have this term. */
     void compact(long index, long term) {
-liveBytes = -1;
+        liveBytes = -1;
         int removed = 0;
         while (removed < extents.size() && extents.get(removed).lastIndex() <= index) {
             removed++;
@@ -209,7 +209,7 @@ liveBytes = -1;
 
     /** Removes all entries. The next one follows this index. */
     void reset(long index, long term) {
-liveBytes = -1;
+        liveBytes = -1;
         extents.clear();
         terms.clear();
         fingerprint = 0;
@@ -231,7 +231,7 @@ liveBytes = -1;
 
     /** Appends the entries of a range that directly follows this one. */
     void append(EntryRange next) {
-liveBytes = -1;
+        liveBytes = -1;
         for (TermStart run : next.terms) {
             if (terms.isEmpty() || run.term() != lastTerm()) {
                 add(run);

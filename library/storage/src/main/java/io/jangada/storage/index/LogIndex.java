@@ -72,7 +72,8 @@ public final class LogIndex {
 
     /** Returns the term of this entry, of the base, or of an entry after a gap, 0 if it is unknown. */
     public synchronized long termAnywhere(long index) {
-        EntryRange range = afterGaps.isEmpty() ? null : rangeAfterGapWith(index); return range != null ? range.termOf(index) : log.termOf(index);
+        EntryRange range = afterGaps.isEmpty() ? null : rangeAfterGapWith(index);
+        return range != null ? range.termOf(index) : log.termOf(index);
     }
 
     /**
@@ -91,7 +92,9 @@ public final class LogIndex {
     /** Returns an estimate of the disk space that all entries need. */
     public synchronized long liveBytes() {
         return log.liveBytes()
-                + (afterGaps.isEmpty() ? 0 : afterGaps.stream().mapToLong(EntryRange::liveBytes).sum());
+                + (afterGaps.isEmpty()
+                        ? 0
+                        : afterGaps.stream().mapToLong(EntryRange::liveBytes).sum());
     }
 
     /** Returns the first entries after this index that are in this segment, or null if there are none. */

@@ -24,9 +24,9 @@ final class UnwrittenEntries {
     }
 
     void clear() {
-parts.clear();
-count = 0;
-}
+        parts.clear();
+        count = 0;
+    }
 
     /** Removes the entries after this index. */
     void truncate(long after) {

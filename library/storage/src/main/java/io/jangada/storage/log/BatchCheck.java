@@ -32,7 +32,9 @@ final class BatchCheck {
         }
         long term = base != null && after == before ? base.term() : log.termAnywhere(after);
         requireContiguous(batch.entries(), after, term);
-        long afterGap = reset || batch.truncates() || !log.hasEntriesAfterGap() ? Long.MAX_VALUE : log.firstAfterGapWithBase(before);
+        long afterGap = reset || batch.truncates() || !log.hasEntriesAfterGap()
+                ? Long.MAX_VALUE
+                : log.firstAfterGapWithBase(before);
         long last = after + batch.entries().size();
         if (batch.salvage() == SalvageFate.ADOPT && last != afterGap - 1) {
             throw new IllegalStateException("cannot continue the log, which ends with entry " + last
@@ -84,7 +86,9 @@ final class BatchCheck {
     private static void requireContiguous(List<Entry> entries, long after, long lastTerm) {
         long index = after;
         long term = Math.max(1, lastTerm);
-        for (int i = 0; i < entries.size(); i++) { Entry entry = entries.get(i); index++;
+        for (int i = 0; i < entries.size(); i++) {
+            Entry entry = entries.get(i);
+            index++;
             if (entry.index() != index || entry.term() < term) {
                 throw new IllegalStateException(
                         "cannot append " + entry + ": the next is entry " + index + " of term " + term + " or later");

@@ -125,8 +125,8 @@ public final class LogHead {
         List<Entry> entries = batch.entries();
         Promised newPromised = batch.promised();
         if (newPromised != null) {
-promised = newPromised;
-}
+            promised = newPromised;
+        }
         SalvageFate fate = BatchCheck.fateOfSalvage(batch, index);
         SalvageFate first = fate == SalvageFate.DROP ? fate : SalvageFate.KEEP;
         HardState newState = batch.hardState();
@@ -142,7 +142,7 @@ promised = newPromised;
         while (more) {
             int to = endOfRecord(entries, from, bodyLimit);
             List<Entry> part = to - from == entries.size() ? entries : entries.subList(from, to);
-sink.append(new RecordBody(newState, base, truncateAfter, null, part, first));
+            sink.append(new RecordBody(newState, base, truncateAfter, null, part, first));
             newState = null;
             base = null;
             truncateAfter = WriteBatch.KEEP_ALL;
@@ -203,8 +203,8 @@ sink.append(new RecordBody(newState, base, truncateAfter, null, part, first));
         sequence++;
         HardState newState = change.hardState();
         if (newState != null) {
-hardState = newState;
-}
+            hardState = newState;
+        }
         LogBase base = change.base();
         if (base != null) {
             if (base.reset()) {
@@ -229,8 +229,8 @@ hardState = newState;
             index.adopt();
         }
         if (!promised.isNothing()) {
-promised = remainingPromised();
-}
+            promised = remainingPromised();
+        }
     }
 
     private void truncated(long after) {

@@ -1,6 +1,5 @@
 package io.jangada.storage.shared;
 
-import java.util.Collections;
 import io.jangada.api.GroupId;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -16,6 +15,7 @@ import io.jangada.storage.index.LogIndex;
 import io.jangada.storage.log.LogHead;
 import io.jangada.storage.recovery.RecoveredGroup;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -150,8 +150,8 @@ public final class ReplicaLog {
             }
         }
         for (MembershipAt membership : added) {
-memberships.put(membership.index(), membership);
-}
+            memberships.put(membership.index(), membership);
+        }
     }
 
     /** Removes the memberships up to a new base. */

@@ -200,7 +200,8 @@ public final class FrameEncoder implements MessageHandler {
         target.putLong(message.leaderCommit());
         putEntries(message.entries());
         if (extensible) {
-            for (int i = 0; i < message.entries().size(); i++) { target.putLong(message.entries().get(i).origin());
+            for (int i = 0; i < message.entries().size(); i++) {
+                target.putLong(message.entries().get(i).origin());
             }
         }
     }
@@ -325,7 +326,8 @@ public final class FrameEncoder implements MessageHandler {
 
     private void putEntries(List<Entry> entries) {
         target.putInt(entries.size());
-        for (int i = 0; i < entries.size(); i++) { EntryCodec.encode(entries.get(i), target);
+        for (int i = 0; i < entries.size(); i++) {
+            EntryCodec.encode(entries.get(i), target);
         }
     }
 

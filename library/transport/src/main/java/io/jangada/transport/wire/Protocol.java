@@ -26,9 +26,9 @@ public final class Protocol {
     static int checksum(ByteBuffer buffer, int from, int to) {
         CRC32C crc = new CRC32C();
         int position = buffer.position();
-int limit = buffer.limit();
-crc.update(buffer.limit(to).position(from));
-buffer.limit(limit).position(position);
+        int limit = buffer.limit();
+        crc.update(buffer.limit(to).position(from));
+        buffer.limit(limit).position(position);
         return (int) crc.getValue();
     }
 

@@ -1,0 +1,46 @@
+package io.jangada.bench.group;
+
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import io.jangada.bench.measure.Counters;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.MeasuredProcess;
+import io.jangada.bench.measure.Processes;
+import java.nio.file.Path;
+import java.util.Map;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnJre;
+import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.api.io.TempDir;
+
+/** If a change moves a counter on purpose, put the new value here. The margin is for updates of Java 17. */
+@Tag("slow")
+@EnabledOnJre(JRE.JAVA_17)
+final class RequestCountsTest {
+    @Test
+    void commandsAndReadsKeepTheirCosts(@TempDir Path folder) throws Exception {
+        try (Cluster cluster = RequestCounts.startStepped(20, folder)) {
+            MeasuredProcess hosts = cluster.leader();
+            Counters counters = new Counters(cluster.processes(), folder);
+            Processes.Execution commands = () -> Load.Result.of(hosts.ask("commands 1000"));
+            Processes.Execution reads = () -> Load.Result.of(hosts.ask("reads 1000"));
+            SoftAssertions each = new SoftAssertions();
+
+            commands.run();
+            each.assertThat(counters.allocatedBytes(commands)).isCloseTo(12_240, withinPercentage(3));
+            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(6.34, withinPercentage(3));
+            reads.run();
+            each.assertThat(counters.allocatedBytes(reads)).isCloseTo(5_180, withinPercentage(3));
+            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.78, withinPercentage(3));
+            each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(159_500, withinPercentage(3));
+            each.assertThat(sum(counters.bytecodes(reads))).isCloseTo(60_800, withinPercentage(3));
+            each.assertAll();
+        }
+    }
+
+    private static double sum(Map<String, Double> methods) {
+        return methods.values().stream().reduce(0.0, Double::sum);
+    }
+}
