@@ -14,11 +14,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The durable list of the groups of a host. Each creation and removal is an entry in a small log, which also provides
@@ -26,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Peers cannot detect that one group has lost its votes and entries. The catalog detects it, because it has the
  * incarnation of each group's log. It also counts the removals of each group, so that each replica has its own
- * incarnation. Thread-safe.
+ * incarnation. Thread-safe, but only one thread at a time may change each group. Reads never wait for the disk.
  */
 final class GroupCatalog implements Closeable {
     private static final int MAX_SEGMENT_BYTES = 256 << 10;
@@ -39,18 +42,21 @@ final class GroupCatalog implements Closeable {
     private static final GroupId LIST_FOLLOWS = new GroupId(0);
 
     private static final int MAX_MEMBERS_BYTES = 2 << 10;
-    private static final byte[] NO_MEMBERS = {};
 
-    /** @param logIncarnation the incarnation of the group's log, or {@link #REMOVED} */
-    private record Listing(long logIncarnation, int removals) {}
+    /**
+     * @param logIncarnation the incarnation of the group's log, or {@link #REMOVED}
+     * @param members the first members of a group, or the last ones of a removed group; null if they are not listed
+     */
+    private record Listing(
+            long logIncarnation, int removals, @Nullable Membership members) {}
 
-    private static final Listing UNKNOWN = new Listing(REMOVED, 0);
+    private static final Listing UNKNOWN = new Listing(REMOVED, 0, null);
 
     private final CatalogLog log;
-    private final Map<GroupId, Listing> groups = new TreeMap<>(Comparator.comparingLong(GroupId::value));
+    /** The durable listings. */
+    private final Map<GroupId, Listing> groups = new ConcurrentSkipListMap<>(Comparator.comparingLong(GroupId::value));
 
-    /** The encoded last memberships of removed groups. The heartbeats read them without the lock. */
-    private final Map<GroupId, byte[]> lastMembers = new ConcurrentHashMap<>();
+    private final Map<GroupId, Listing> unwritten = new ConcurrentHashMap<>();
 
     private GroupCatalog(SegmentedLog log) {
         this.log = new CatalogLog(log);
@@ -69,6 +75,7 @@ final class GroupCatalog implements Closeable {
         CatalogLog.Content content = log.recover();
         List<byte[]> entries = content == null ? List.of() : content.entries();
         boolean complete = content != null && content.fromStart();
+        Map<ByteBuffer, Membership> decoded = new HashMap<>(); // most groups have the same members
         for (int i = 0; i < entries.size(); i++) {
             ByteBuffer bytes = ByteBuffer.wrap(entries.get(i));
             GroupId group = new GroupId(bytes.getLong());
@@ -76,8 +83,10 @@ final class GroupCatalog implements Closeable {
             if (group.equals(LIST_FOLLOWS)) {
                 complete |= i + incarnation < entries.size();
             } else {
-                groups.put(group, new Listing(incarnation, removalsIn(bytes, incarnation)));
-                setLastMembers(group, CatalogLog.attachmentOf(entries.get(i)));
+                Membership members = decoded.computeIfAbsent(
+                        ByteBuffer.wrap(CatalogLog.attachmentOf(entries.get(i))),
+                        key -> key.hasRemaining() ? MembershipCodec.decode(key.array()) : null);
+                groups.put(group, new Listing(incarnation, removalsIn(bytes, incarnation), members));
             }
         }
         if (content == null || !complete) {
@@ -101,32 +110,33 @@ final class GroupCatalog implements Closeable {
         return log.incarnation();
     }
 
-    synchronized List<GroupId> groups() {
+    List<GroupId> groups() {
         return groups.keySet().stream().filter(this::contains).toList();
     }
 
-    synchronized List<GroupId> removed() {
+    List<GroupId> removed() {
         return groups.keySet().stream().filter(this::isRemoved).toList();
     }
 
-    synchronized boolean contains(GroupId group) {
+    boolean contains(GroupId group) {
         return listingOf(group).logIncarnation() != REMOVED;
     }
 
-    synchronized boolean isRemoved(GroupId group) {
-        return removals(group) > 0 && !contains(group);
+    boolean isRemoved(GroupId group) {
+        Listing listing = listingOf(group);
+        return listing.removals() > 0 && listing.logIncarnation() == REMOVED;
     }
 
     /** Records that the data of a group must be deleted, unless {@link #admit} follows. Its id stays usable. */
-    synchronized void markUnused(GroupId group) throws IOException {
-        update(group, UNKNOWN, NO_MEMBERS);
+    void markUnused(GroupId group) throws IOException {
+        update(group, UNKNOWN);
     }
 
-    synchronized boolean isUnused(GroupId group) {
+    boolean isUnused(GroupId group) {
         return UNKNOWN.equals(groups.get(group));
     }
 
-    synchronized List<GroupId> unused() {
+    List<GroupId> unused() {
         return groups.keySet().stream().filter(this::isUnused).toList();
     }
 
@@ -137,7 +147,7 @@ final class GroupCatalog implements Closeable {
     }
 
     /** Returns the incarnation of the log of a listed group. */
-    synchronized long logIncarnation(GroupId group) {
+    long logIncarnation(GroupId group) {
         return listingOf(group).logIncarnation();
     }
 
@@ -146,16 +156,24 @@ final class GroupCatalog implements Closeable {
     }
 
     /** Returns the number of replicas of a group that this host has removed. */
-    synchronized int removals(GroupId group) {
+    int removals(GroupId group) {
         return listingOf(group).removals();
     }
 
-    /** Adds a new or returning group, or verifies that a listed group still has its log. */
-    synchronized void admit(GroupId group, long incarnation) throws IOException {
-        Listing known = listingOf(group);
-        if (known.logIncarnation() == REMOVED) {
-            update(group, new Listing(incarnation, known.removals()), NO_MEMBERS);
-        } else if (known.logIncarnation() != incarnation) {
+    /** Returns whether a listing can hold these first members. Release 0.4.0 ignores them if they have no identity. */
+    static boolean canList(Membership first) {
+        return first.identity() == 0 && MembershipCodec.encode(first).length <= MAX_MEMBERS_BYTES;
+    }
+
+    /** Adds a new or returning group, or replaces the first members of a listed one. */
+    void admit(GroupId group, long incarnation, @Nullable Membership first) throws IOException {
+        requireSameLog(group, incarnation);
+        update(group, new Listing(incarnation, removals(group), first));
+    }
+
+    /** Verifies that a group still has its log, if it is listed. */
+    void requireSameLog(GroupId group, long incarnation) throws IOException {
+        if (contains(group) && logIncarnation(group) != incarnation) {
             throw new IOException("Cannot start group " + group + ": its log was deleted or replaced, so its votes and"
                     + " entries are lost. Put the log back. Or remove this member from the group, call remove() on"
                     + " this host, and add the member again");
@@ -163,45 +181,61 @@ final class GroupCatalog implements Closeable {
     }
 
     /** @param last the latest membership of the replica, or {@link Membership#NONE} */
-    synchronized void remove(GroupId group, Membership last) throws IOException {
+    void remove(GroupId group, Membership last) throws IOException {
         SortedMap<NodeId, MemberInfo> addresses = new TreeMap<>();
         last.members()
                 .forEach(node ->
                         addresses.put(node, MemberInfo.at(last.infoOf(node).address())));
-        byte[] members = MembershipCodec.encode(
-                new Membership(last.members(), List.of(), List.of(), new TreeMap<>(), addresses, last.identity()));
-        boolean usable = last.identity() != 0 && members.length <= MAX_MEMBERS_BYTES;
-        update(group, new Listing(REMOVED, removals(group) + 1), usable ? members : NO_MEMBERS);
+        Membership members =
+                new Membership(last.members(), List.of(), List.of(), new TreeMap<>(), addresses, last.identity());
+        boolean usable = last.identity() != 0 && MembershipCodec.encode(members).length <= MAX_MEMBERS_BYTES;
+        update(group, new Listing(REMOVED, removals(group) + 1, usable ? members : null));
     }
 
-    /** Returns the last members of a removed group, or {@link Membership#NONE}. Never waits for the disk. */
+    @Nullable
+    Membership firstMembersOf(GroupId group) {
+        return contains(group) ? listingOf(group).members() : null;
+    }
+
+    /** Returns the last members of a removed group, or {@link Membership#NONE}. */
     Membership lastMembersOf(GroupId group) {
-        byte[] members = lastMembers.get(group);
-        return members == null ? Membership.NONE : MembershipCodec.decode(members);
+        Listing listing = listingOf(group);
+        return listing.logIncarnation() == REMOVED && listing.members() != null ? listing.members() : Membership.NONE;
     }
 
-    private void setLastMembers(GroupId group, byte[] members) {
-        lastMembers.compute(group, (key, previous) -> members.length == 0 ? null : members);
-    }
-
-    private void update(GroupId group, Listing listing, byte[] members) throws IOException {
-        if (log.size() > 2L * groups.size() + groups.size() / 8 + SPARE_ENTRIES) {
-            compact();
+    /** Makes a listing durable. The thread that gets the lock also writes those of the waiting ones (group commit). */
+    private void update(GroupId group, Listing listing) throws IOException {
+        if (listing.equals(groups.get(group))) {
+            return;
         }
-        log.append(List.of(encode(group, listing, members)));
-        groups.put(group, listing);
-        setLastMembers(group, members);
+        unwritten.put(group, listing);
+        synchronized (this) {
+            Map<GroupId, Listing> batch = new HashMap<>(unwritten);
+            if (unwritten.remove(group) != null) {
+                if (log.size() > 2L * groups.size() + groups.size() / 8 + SPARE_ENTRIES) {
+                    compact();
+                }
+                log.append(encode(batch));
+                groups.putAll(batch);
+                batch.forEach(unwritten::remove);
+            }
+        }
     }
 
     private void compact() throws IOException {
-        List<byte[]> all = new ArrayList<>();
-        all.add(encode(LIST_FOLLOWS, new Listing(groups.size(), 0), NO_MEMBERS));
-        groups.forEach(
-                (group, listing) -> all.add(encode(group, listing, lastMembers.getOrDefault(group, NO_MEMBERS))));
+        List<byte[]> all = encode(groups);
+        all.add(0, encode(LIST_FOLLOWS, new Listing(all.size(), 0, null)));
         log.replaceBy(all);
     }
 
-    private static byte[] encode(GroupId group, Listing listing, byte[] members) {
+    private static List<byte[]> encode(Map<GroupId, Listing> listings) {
+        List<byte[]> entries = new ArrayList<>();
+        listings.forEach((group, listing) -> entries.add(encode(group, listing)));
+        return entries;
+    }
+
+    private static byte[] encode(GroupId group, Listing listing) {
+        byte[] members = listing.members() == null ? new byte[0] : MembershipCodec.encode(listing.members());
         return ByteBuffer.allocate(CatalogLog.LISTING_BYTES + members.length)
                 .putLong(group.value())
                 .putLong(listing.logIncarnation())

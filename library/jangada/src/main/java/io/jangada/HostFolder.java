@@ -1,8 +1,10 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.ForwardingDisk;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
@@ -37,6 +39,8 @@ sealed interface HostFolder {
                         + "', but no folder 'host'. Use an empty folder, or the complete folder of this host");
             }
             Disk catalog = RealDisk.open(path.resolve("host"));
+            RealDisk.open(path.resolve("groups"));
+            RealDisk.syncFolder(path); // a killed process may have created the folders without a sync
             // The shared log reports if its files stay readable.
             PrivateFiles.restrictFolder(path, List.of("host", "log", "groups")::contains);
             PrivateFiles.restrictFolder(path.resolve("host"), name -> true);
@@ -50,7 +54,26 @@ sealed interface HostFolder {
 
         @Override
         public Disk open(GroupId group) throws IOException {
-            return RealDisk.open(of(group));
+            if (!Files.exists(of(group))) {
+                try {
+                    PrivateFiles.createFolders(of(group));
+                } catch (IOException e) {
+                    throw new IOException(FileErrors.explained("Cannot create " + of(group) + ": " + e, e), e);
+                }
+            }
+            // A crash may lose an empty folder, so its name becomes durable only with its first file.
+            return new ForwardingDisk(RealDisk.open(of(group))) {
+                private volatile boolean durable;
+
+                @Override
+                public void sync() throws IOException {
+                    if (!durable) {
+                        RealDisk.syncFolder(path.resolve("groups"));
+                        durable = true;
+                    }
+                    super.sync();
+                }
+            };
         }
 
         @Override

@@ -4,7 +4,6 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
-import io.jangada.core.model.LogState;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
@@ -33,25 +32,18 @@ record HostSite(HostParts host, GroupId group) implements Site {
         return host.environment().newSeed();
     }
 
-    @Override
-    public boolean hasRunWith(Storage log) throws IOException {
-        boolean known = host.catalog().contains(group);
-        if (known) {
-            host.catalog().admit(group, log.incarnation());
-        } else if (host.catalog().isRemoved(group) && hasData(log.recovered())) {
+    /** Returns whether the host has started this replica before. Rejects the log of another replica. */
+    boolean hasRunWith(Storage log) throws IOException {
+        host.catalog().requireSameLog(group, log.incarnation());
+        if (host.catalog().isRemoved(group) && InitialMembers.hasState(log.recovered())) {
             throw new IOException("Cannot start group " + group + ": its custom store still has the log of the replica"
                     + " that was removed from this host. Delete that log and its snapshots first");
         }
-        return known;
-    }
-
-    private static boolean hasData(LogState log) {
-        return log.hardState().term() > 0 || log.lastIndex() > 0;
+        return host.catalog().contains(group);
     }
 
     @Override
-    public Connection connect(NodeSettings settings, Storage log) throws IOException {
-        host.catalog().admit(group, log.incarnation());
+    public Connection connect(NodeSettings settings, Storage log) {
         long incarnation = ReplicaIncarnation.of(
                 host.catalog().incarnation(), host.catalog().removals(group));
         return new Connection(host.transport().forGroup(group), incarnation, host.carrier());

@@ -49,17 +49,19 @@ record HostStores(SharedLog log, HostEnvironment environment) {
      * Returns whether the data of a closed replica proves that it is a first member without a vote or an entry. No peer
      * relies on such a replica.
      */
-    boolean isUnused(GroupId group, long logIncarnation) {
+    boolean isUnused(GroupId group, GroupCatalog catalog) {
         try {
             Disk folder = environment.open(group);
             try (SharedLogView view = log.open(group, folder);
                     SnapshotFiles snapshots = SnapshotFiles.open(view, SnapshotOptions.DEFAULT, Long.MAX_VALUE)) {
-                Membership first = new MembersFile(folder).readOrNone();
+                MembersFile file = new MembersFile(folder);
+                Membership listed = catalog.firstMembersOf(group);
+                Membership first = listed == null || file.exists() ? file.readOrNone() : listed;
                 Optional<SnapshotMeta> backup = snapshots
                         .newest()
                         .filter(newest -> FirstIdentity.of(newest, group, first.members()) == first.identity());
                 LogState state = view.recovered();
-                return view.incarnation() == logIncarnation
+                return view.incarnation() == catalog.logIncarnation(group)
                         && !first.isNone()
                         && state.promised().isNothing()
                         && state.hardState().votedFor().isNone()

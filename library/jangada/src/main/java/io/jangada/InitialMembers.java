@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,36 +44,60 @@ final class InitialMembers {
     }
 
     /**
-     * Returns the initial membership, and stores it if it is new.
+     * Returns the initial membership, and stores it if it is new. A host then lists the group.
      *
      * @throws IllegalStateException if the node has run before, but neither its data nor its settings name the members
      */
     Membership resolve() throws IOException {
-        boolean hasRun = site.hasRunWith(stores.log());
+        boolean hasRun = site instanceof HostSite hosted && hosted.hasRunWith(stores.log());
         Disk folder = stores.folder();
         MembersFile file = folder == null ? null : new MembersFile(folder);
         boolean exists = file != null && file.exists();
-        Membership stored = file != null && exists ? file.read() : null;
-        if (folder != null && exists && stored == null) {
+        GroupCatalog catalog = site instanceof HostSite hosted ? hosted.host().catalog() : null;
+        Membership listed =
+                catalog == null ? null : catalog.firstMembersOf(site.owner().group());
+        Membership stored = file != null && exists ? read(file) : listed;
+        Membership initial = stored == null ? configured(hasRun || exists) : corrected(stored);
+        // The listing of a group needs no further sync. A file has priority, because older releases write only that.
+        boolean lists = catalog != null && !exists && initial != null && GroupCatalog.canList(initial);
+        if (!lists && file != null && initial != null && !initial.equals(stored)) {
+            file.write(initial);
+        }
+        if (catalog != null) {
+            catalog.admit(site.owner().group(), stores.log().incarnation(), lists ? initial : null);
+        }
+        return initial == null ? Membership.NONE : initial;
+    }
+
+    private @Nullable Membership read(MembersFile file) throws IOException {
+        Membership stored = file.read();
+        if (stored == null) {
             LOG.warn(
                     inGroup("The file {} in {} is damaged. The node uses the members in its log or its settings"),
                     MembersFile.NAME,
-                    folder.location());
+                    file.folder().location());
+        } else if (inLog().isNone()) {
+            file.folder().sync(); // a killed process may have renamed the file without a sync
         }
-        if (stored == null && !settings.namesMembers()) {
+        return stored;
+    }
+
+    /** Returns the members of the settings, or null if only the log can name them. */
+    private @Nullable Membership configured(boolean hasRun) {
+        if (!settings.namesMembers()) {
             Membership logged = inLog();
             if (logged.isNone()) {
-                requireFirstStart(hasRun || exists);
+                requireFirstStart(hasRun);
             } else if (!logged.members().equals(List.of(self))) {
                 // If a leader truncates the logged membership, this node must not become the only voter.
-                return Membership.NONE;
+                return null;
             }
         }
-        Membership initial = stored == null ? settings.initialMembership() : corrected(stored);
-        if (file != null && !initial.equals(stored)) {
-            file.write(initial);
-        }
-        return initial;
+        return settings.initialMembership();
+    }
+
+    static boolean hasState(LogState log) {
+        return log.hardState().term() > 0 || log.lastIndex() > 0;
     }
 
     private Membership inLog() {
@@ -106,9 +131,7 @@ final class InitialMembers {
         if (explicit && hasSameRoles(configured, stored)) {
             return configured;
         }
-        LogState log = stores.log().recovered();
-        boolean hasState = log.hardState().term() > 0 || log.lastIndex() > 0;
-        if (hasState || !(explicit || addsPeers(configured, stored))) {
+        if (hasState(stores.log().recovered()) || !(explicit || addsPeers(configured, stored))) {
             return explicit ? stored : withConfiguredAddresses(stored);
         }
         LOG.warn(

@@ -49,7 +49,6 @@ final class NodeStart {
                     ? stores.open(owner, stateMachine::lastApplied, files)
                     : InitialState.open(stores.initialState, settings, stores, owner, stateMachine, files);
             InitialMembers members = new InitialMembers(settings, opened, site);
-            // Before a host lists the group, so that each listed group has its members.
             Membership initial = members.resolve();
             Site.Connection connection = site.connect(settings, opened.log());
             services.add(connection.transport()::close);

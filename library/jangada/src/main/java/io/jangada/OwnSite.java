@@ -40,11 +40,6 @@ record OwnSite(PeerSettings endpoint, @Nullable Executor executor) implements Si
     }
 
     @Override
-    public boolean hasRunWith(Storage log) {
-        return false;
-    }
-
-    @Override
     public Connection connect(NodeSettings settings, Storage log) throws IOException {
         Transport transport = endpoint.open(settings, log.incarnation());
         return new Connection(transport, log.incarnation(), transport);

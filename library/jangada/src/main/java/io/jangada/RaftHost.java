@@ -368,7 +368,7 @@ public final class RaftHost implements AutoCloseable {
             }
             if (freesId
                     && parts.catalog().removals(group) == 0
-                    && parts.stores().isUnused(group, parts.catalog().logIncarnation(group))) {
+                    && parts.stores().isUnused(group, parts.catalog())) {
                 takeLastMembers(group);
                 parts.catalog().markUnused(group);
                 return deleteUnused(group);

@@ -42,13 +42,6 @@ interface Site {
     /** Returns the seed for the random timeouts of a node that starts. */
     long newSeed();
 
-    /**
-     * Returns whether the site has a record of an earlier start of the node.
-     *
-     * @throws IOException if that start had another log
-     */
-    boolean hasRunWith(Storage log) throws IOException;
-
     /** Connects the node that has this log. The node closes the transport. */
     Connection connect(NodeSettings settings, Storage log) throws IOException;
 

@@ -54,13 +54,13 @@ class GroupCatalogTest {
     @Test
     void compactionKeepsAllGroupsAndCounts() throws IOException {
         try (GroupCatalog catalog = open()) {
-            catalog.admit(STAYS, 5);
+            catalog.admit(STAYS, 5, null);
             for (int move = 1; move <= 3_000; move++) {
-                catalog.admit(MOVES, move);
+                catalog.admit(MOVES, move, null);
                 catalog.remove(MOVES, LAST);
             }
             for (int id = 3; id < 30; id++) {
-                catalog.admit(new GroupId(id), id);
+                catalog.admit(new GroupId(id), id, null);
                 catalog.remove(new GroupId(id), Membership.NONE);
             }
         }
@@ -73,17 +73,17 @@ class GroupCatalogTest {
             assertThat(catalog.removals(STAYS)).isZero();
             assertThat(catalog.removals(MOVES)).isEqualTo(3_000);
             assertThat(catalog.lastMembersOf(MOVES)).isEqualTo(LAST);
-            catalog.admit(MOVES, 1);
+            catalog.admit(MOVES, 1, null);
             assertThat(catalog.lastMembersOf(MOVES)).isEqualTo(Membership.NONE);
-            assertThatThrownBy(() -> catalog.admit(STAYS, 6)).hasMessageContaining("deleted or replaced");
+            assertThatThrownBy(() -> catalog.admit(STAYS, 6, null)).hasMessageContaining("deleted or replaced");
         }
     }
 
     private static void fill(GroupCatalog catalog) throws IOException {
-        catalog.admit(STAYS, 4);
-        catalog.admit(MOVES, 5);
+        catalog.admit(STAYS, 4, null);
+        catalog.admit(MOVES, 5, null);
         catalog.remove(MOVES, LAST);
-        catalog.admit(MOVES, MARKER);
+        catalog.admit(MOVES, MARKER, null);
     }
 
     @ParameterizedTest
@@ -94,7 +94,7 @@ class GroupCatalogTest {
         }
         try (GroupCatalog catalog = open()) {
             if (fromRelease) {
-                catalog.admit(MOVES, MARKER);
+                catalog.admit(MOVES, MARKER, null);
             } else {
                 fill(catalog);
             }
@@ -110,7 +110,7 @@ class GroupCatalogTest {
                     try (GroupCatalog catalog = GroupCatalog.open(copy, OWNER, OPTIONS, new Resources())) {
                         assertThat(catalog.groups()).as("%s at %d", name, at).containsExactly(STAYS, MOVES);
                         assertThat(catalog.removals(MOVES)).isOne();
-                        catalog.admit(MOVES, MARKER);
+                        catalog.admit(MOVES, MARKER, null);
                     }
                 }
             }
@@ -157,7 +157,7 @@ class GroupCatalogTest {
         try (GroupCatalog catalog = GroupCatalog.open(tearing(lostBlock), OWNER, LogOptions.DEFAULT, new Resources())) {
             assertThatThrownBy(() -> {
                         for (int id = 1; id <= 3_000; id++) {
-                            catalog.admit(new GroupId(id), id);
+                            catalog.admit(new GroupId(id), id, null);
                             admitted.add(new GroupId(id));
                         }
                     })
@@ -167,7 +167,7 @@ class GroupCatalogTest {
             try (GroupCatalog catalog = open()) {
                 assertThat(catalog.groups()).isEqualTo(admitted);
                 admitted.add(new GroupId(admitted.size() + 1));
-                catalog.admit(new GroupId(admitted.size()), 5);
+                catalog.admit(new GroupId(admitted.size()), 5, null);
             }
         }
     }

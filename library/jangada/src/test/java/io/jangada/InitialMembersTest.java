@@ -13,11 +13,13 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
+import io.jangada.storage.NodeFolder;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,8 +76,40 @@ class InitialMembersTest {
         }
     }
 
-    private Path fileOnHost() {
-        return folder.resolve("host/groups/" + GROUP + "/MEMBERS");
+    /** Removes the members from the list of groups, as release 0.3.0 does when it compacts the list. */
+    private void unlistMembers() throws IOException {
+        try (GroupCatalog catalog = GroupCatalog.open(
+                RealDisk.open(folder.resolve("host/host")),
+                new LogIdentity(new ClusterId(1), ONE),
+                LogOptions.DEFAULT,
+                new Resources())) {
+            catalog.admit(GROUP, catalog.logIncarnation(GROUP), null);
+        }
+    }
+
+    @Test
+    void theFileOfAnOlderReleaseReplacesTheListedMembers() throws IOException {
+        runOnHost(InitialMembersTest::withPeers);
+        Disk ofGroup = RealDisk.open(folder.resolve("host/groups/7"));
+        new MembersFile(ofGroup).write(Membership.NONE);
+
+        assertThat(runOnHost(group -> group)).isEqualTo(Membership.NONE);
+        ofGroup.delete(MembersFile.NAME);
+        assertThatThrownBy(() -> runOnHost(group -> group)).hasMessageContaining("Call peer() or join()");
+    }
+
+    @Test
+    void aGroupDoesNotNeedItsEmptyFolder() throws IOException {
+        Membership first = runOnHost(InitialMembersTest::withPeers);
+        Path ofGroup = folder.resolve("host/groups/7");
+        Files.delete(ofGroup);
+        assertThat(runOnHost(group -> group)).isEqualTo(first);
+
+        Files.delete(ofGroup);
+        assertThat(NodeFolder.at(ofGroup).describe().lastIndex()).isZero();
+        assertThatThrownBy(NodeFolder.at(ofGroup.resolveSibling("8"))::describe)
+                .hasMessageContaining("no log of group 8");
+        assertThat(ofGroup.resolveSibling("8")).doesNotExist();
     }
 
     @Test
@@ -163,7 +197,7 @@ class InitialMembersTest {
     @Test
     void aGroupOfAnOlderVersionNeedsItsPeersOnce() throws IOException {
         Membership first = runOnHost(InitialMembersTest::withPeers);
-        Files.delete(fileOnHost());
+        unlistMembers();
         assertThatThrownBy(() -> runOnHost(group -> group))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("Call peer() or join()");

@@ -164,11 +164,6 @@ final class OperatedMachine implements Site {
     }
 
     @Override
-    public boolean hasRunWith(Storage log) {
-        return false;
-    }
-
-    @Override
     public Connection connect(NodeSettings ofNode, Storage log) {
         transport = new DialingTransport(world, this, endpoint.self(), log.incarnation());
         return new Connection(transport, log.incarnation(), transport);

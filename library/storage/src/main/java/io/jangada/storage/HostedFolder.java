@@ -22,9 +22,9 @@ record HostedFolder(Path path, GroupId group, Path log) {
             return null;
         }
         Path log = groups.resolveSibling("log");
-        boolean hosted = Files.isDirectory(path)
-                && !Files.exists(path.resolve(FileNames.IDENTITY))
-                && Files.isRegularFile(log.resolve(FileNames.IDENTITY));
+        // A power failure can lose the folder itself while it is empty.
+        boolean hosted =
+                !Files.exists(path.resolve(FileNames.IDENTITY)) && Files.isRegularFile(log.resolve(FileNames.IDENTITY));
         return hosted ? new HostedFolder(path, new GroupId(Long.parseUnsignedLong(name, 16)), log) : null;
     }
 

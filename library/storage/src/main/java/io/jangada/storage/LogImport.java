@@ -44,14 +44,15 @@ final class LogImport {
                         + ": that needs " + neededBytes + " bytes, but only " + target.usableBytes()
                         + " are free. Free space there");
             }
-            ReplicaLog replica = target.create(group, source.folder().folderId());
+            ReplicaLog replica =
+                    target.call(writer -> writer.create(group, source.folder().folderId()));
             try {
                 new LogImport(target, source, replica).copy();
             } catch (IOException | RuntimeException e) {
                 discard(target, replica, e);
                 throw e;
             }
-            target.publish(replica);
+            target.change(writer -> writer.prepareStart(writer.publish(replica)));
             LOG.info("moved the log of group {} from {} to {}", group, folder.location(), target.location());
             return replica;
         }

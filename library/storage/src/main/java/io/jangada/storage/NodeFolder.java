@@ -50,7 +50,8 @@ public final class NodeFolder {
      * @throws StorageRefusedException if the folder is in use
      */
     public boolean hasState() throws IOException {
-        if (!Files.isRegularFile(path.resolve(FileNames.IDENTITY)) && HostedFolder.at(path) == null) {
+        if (!Files.exists(path)
+                || (!Files.isRegularFile(path.resolve(FileNames.IDENTITY)) && HostedFolder.at(path) == null)) {
             return false;
         }
         ForcedMembership.Survivor content = describe();

@@ -128,7 +128,7 @@ public final class SegmentedLog implements Storage {
 
     SnapshotHome snapshotHome() {
         Disk forSnapshots = new SnapshotDisk(disk, space.reservedForLog(), () -> Long.MAX_VALUE, failure);
-        return new SnapshotHome(forSnapshots, folder, space, random, recovered.firstIndex() - 1);
+        return new SnapshotHome(forSnapshots, folder, space, random, recovered.firstIndex() - 1, -1);
     }
 
     /** Returns the size of all entries. */

@@ -67,6 +67,8 @@ public final class SharedLog implements Closeable {
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private final Map<GroupId, ReplicaLog> replicas = new ConcurrentHashMap<>();
+    /** The result of the recovery for each replica that has had no view. It can start without waiting for the lock. */
+    private final Map<ReplicaLog, ReplicaLog.Start> unopened = new ConcurrentHashMap<>();
     /** The groups that have an open view, or are being opened or removed. */
     private final Set<GroupId> inUse = ConcurrentHashMap.newKeySet();
 
@@ -85,6 +87,7 @@ public final class SharedLog implements Closeable {
         this.writer = new SharedWriter(
                 files, new Recovery(files.disk(), files.folder(), files.allocator()).runShared(), reader);
         writer.replicas().forEach(replica -> replicas.put(replica.group(), replica));
+        writer.replicas().forEach(replica -> unopened.put(replica, replica.start()));
     }
 
     /**
@@ -202,10 +205,13 @@ public final class SharedLog implements Closeable {
         try {
             ReplicaLog replica = replicaOf(group, folder);
             SpaceMonitor space = new SpaceMonitor(files.disk(), options.segmentBytes(), reserveBytes, files.spares());
-            return call(locked -> {
-                locked.prepareStart(replica);
-                return new SharedLogView(this, replica, folder, space);
-            });
+            ReplicaLog.Start start = unopened.remove(replica);
+            if (start == null || replica.isDamaged() || !start.state().salvage().isEmpty()) {
+                start = call(locked -> locked.prepareStart(replica));
+            }
+            checkOpen();
+            replicas.put(group, replica);
+            return new SharedLogView(this, replica, start, folder, space);
         } catch (IOException | RuntimeException | Error e) {
             release(group);
             throw e;
@@ -221,9 +227,8 @@ public final class SharedLog implements Closeable {
             } else if (names.contains(FileNames.IDENTITY_STAGED)) {
                 LogFolder.deleteLog(folder);
             }
-            return known != null
-                    ? known
-                    : publish(create(group, options.folderIds().getAsLong()));
+            // The lock is released before the syncs, so that concurrent creations and the journal share them.
+            return known != null ? known : call(locked -> locked.publish(locked.create(group, random().getAsLong())));
         }
         if (known == null || !LogImport.hasCopied(this, known, folder)) {
             if (known != null) {
@@ -231,6 +236,7 @@ public final class SharedLog implements Closeable {
                 remove(known);
             }
             known = LogImport.run(this, group, folder, options);
+            replicas.put(group, known);
         }
         LogFolder.deleteLog(folder);
         return known;
@@ -245,16 +251,6 @@ public final class SharedLog implements Closeable {
                     "To continue the group, move the copied files away. To start another group from them, put them"
                             + " into the folder of an unused group id.");
         }
-    }
-
-    ReplicaLog create(GroupId group, long folderId) throws IOException {
-        return call(locked -> locked.create(group, folderId));
-    }
-
-    ReplicaLog publish(ReplicaLog replica) throws IOException {
-        change(locked -> locked.publish(replica));
-        replicas.put(replica.group(), replica);
-        return replica;
     }
 
     /**
@@ -277,6 +273,7 @@ public final class SharedLog implements Closeable {
     void remove(ReplicaLog replica) throws IOException {
         change(locked -> locked.remove(replica));
         replicas.remove(replica.group(), replica);
+        unopened.remove(replica);
         afterRemoval.run();
     }
 

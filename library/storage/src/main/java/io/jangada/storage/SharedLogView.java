@@ -24,31 +24,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class SharedLogView implements Storage {
     private final SharedLog log;
     private final ReplicaLog replica;
-    private final Disk folder;
+    private final SnapshotDisk folder;
     private final SpaceMonitor space;
     private final LogFailure failure;
-    private final LogState recovered;
-    private final long recoveredCommitIndex;
+    private final ReplicaLog.Start start;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    SharedLogView(SharedLog log, ReplicaLog replica, Disk folder, SpaceMonitor space) {
+    SharedLogView(SharedLog log, ReplicaLog replica, ReplicaLog.Start start, Disk folder, SpaceMonitor space) {
         this.log = log;
         this.replica = replica;
-        this.folder = folder;
         this.space = space;
         this.failure = new LogFailure(log.location());
-        this.recovered = replica.state();
-        this.recoveredCommitIndex = replica.head().committed().index();
+        this.folder = new SnapshotDisk(folder, space.reservedForLog(), space::bytesForNewFile, failure);
+        this.start = start;
     }
 
     @Override
     public LogState recovered() {
-        return recovered;
+        return start.state();
     }
 
     @Override
     public long recoveredCommitIndex() {
-        return recoveredCommitIndex;
+        return start.commitIndex();
     }
 
     /** Returns the random number of this replica. A group that is removed and created again gets another one. */
@@ -62,8 +60,8 @@ public final class SharedLogView implements Storage {
     }
 
     SnapshotHome snapshotHome() {
-        Disk forSnapshots = new SnapshotDisk(folder, space.reservedForLog(), space::bytesForNewFile, failure);
-        return new SnapshotHome(forSnapshots, identity(), space, log.random(), recovered.firstIndex() - 1);
+        long base = recovered().firstIndex() - 1;
+        return new SnapshotHome(folder, identity(), space, log.random(), base, Math.max(base, start.commitIndex()));
     }
 
     /** Returns the size and the counters of the whole shared log. */
@@ -86,6 +84,9 @@ public final class SharedLogView implements Storage {
     public void write(WriteBatch batch) throws IOException {
         checkOpen();
         try {
+            if (batch.base() != null && !folder.wasSynced()) {
+                folder.sync(); // see SnapshotRecovery.run
+            }
             log.append(replica, batch);
         } catch (IOException | RuntimeException | Error e) {
             failure.set(e);

@@ -126,7 +126,7 @@ public final class SnapshotFiles implements SnapshotStore {
     static SnapshotFiles open(SnapshotHome home, SnapshotOptions options, SnapshotRecovery.Needed needed)
             throws IOException {
         SnapshotRecovery recovery = new SnapshotRecovery(home.disk(), home.folder(), home.logBase(), needed);
-        SnapshotCatalog catalog = recovery.run();
+        SnapshotCatalog catalog = recovery.run(home.coveredIndex());
         return new SnapshotFiles(home, options, recovery, catalog, new PartStore(home.disk(), catalog));
     }
 
@@ -180,6 +180,7 @@ public final class SnapshotFiles implements SnapshotStore {
         synchronized (taking) {
             StoredSnapshot present = catalog.find(index, term);
             if (present != null) {
+                disk.sync(); // see SnapshotRecovery.run
                 return present.meta();
             }
             SnapshotMeta expected = new SnapshotMeta(index, term, membership, 0, 0);

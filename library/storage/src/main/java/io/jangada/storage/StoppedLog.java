@@ -53,7 +53,7 @@ record StoppedLog(Storage log, SnapshotHome home, Closeable files) implements Cl
     }
 
     private static @Nullable HostedFolder hostedAt(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(folder) && HostedFolder.at(folder) == null) {
             throw new IOException(folder + " is not the folder of a node. Name the folder with which it was started");
         }
         return HostedFolder.at(folder);

@@ -36,6 +36,8 @@ public final class ReplicaLog {
     long changedWith;
     /** The sequence number that the last record of this replica has in the shared log. */
     long lastRecord;
+    /** The number of the sync that completes the creation of this replica. */
+    long createdWithSync;
 
     private volatile boolean damaged;
 
@@ -88,6 +90,13 @@ public final class ReplicaLog {
         return head.summary().equals(LogSummary.EMPTY) && head.promised().isNothing();
     }
 
+    /** The state from which a node starts. */
+    public record Start(LogState state, long commitIndex) {}
+
+    public Start start() {
+        return new Start(state(), head.committed().index());
+    }
+
     /** Returns the log as the protocol sees it. */
     public LogState state() {
         return index().state(head.summary().hardState(), memberships, head.promised());
@@ -96,6 +105,10 @@ public final class ReplicaLog {
     /** Records that an entry could not be read. Thread-safe. */
     public void setDamaged() {
         damaged = true;
+    }
+
+    public boolean isDamaged() {
+        return damaged;
     }
 
     /** Returns whether {@link #setDamaged} was called since the previous call. */

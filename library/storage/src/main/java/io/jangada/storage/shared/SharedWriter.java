@@ -123,13 +123,14 @@ public final class SharedWriter implements Closeable {
         return replica;
     }
 
-    /** Makes a new replica durable, with all its records. */
-    public void publish(ReplicaLog replica) throws IOException {
+    /** Finishes a new replica. It is durable after {@link #prepareStart}; all syncs until then count for it. */
+    public ReplicaLog publish(ReplicaLog replica) throws IOException {
         if (replica.head().sequence() > 0) {
             sync(); // an interrupted write must not keep the row and lose records
         }
         setFlags(replica, 0);
-        syncTwice();
+        replica.createdWithSync = syncs.get() + 2; // see syncTwice
+        return replica;
     }
 
     /** Durably removes a replica. */
@@ -251,8 +252,10 @@ public final class SharedWriter implements Closeable {
      * Brings a replica into a state that recovery could return, for a node that starts while the log is open. If a read
      * has failed, the damaged records become gaps.
      */
-    public void prepareStart(ReplicaLog replica) throws IOException {
-        syncIfChanged(replica);
+    public ReplicaLog.Start prepareStart(ReplicaLog replica) throws IOException {
+        while (replica.changed || syncs.get() < replica.createdWithSync) {
+            sync();
+        }
         List<LogIndex.Span> damaged = replica.takeDamage() ? reclaimer.damagedRecordsOf(replica) : List.of();
         if (!damaged.isEmpty() || replica.index().hasEntriesAfterGap()) {
             makeRoomFor(0);
@@ -263,6 +266,7 @@ public final class SharedWriter implements Closeable {
             setChanged(replica);
             syncTwice();
         }
+        return replica.start();
     }
 
     /** Makes all changes durable if this replica has one. */

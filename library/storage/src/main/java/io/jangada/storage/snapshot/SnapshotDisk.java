@@ -20,6 +20,7 @@ public final class SnapshotDisk extends ForwardingDisk {
     private final long reservedBytes;
     private final LongSupplier maxFileBytes;
     private final LogFailure logFailure;
+    private volatile boolean synced;
 
     /**
      * Creates a view of the disk of a log.
@@ -49,10 +50,15 @@ public final class SnapshotDisk extends ForwardingDisk {
     public void sync() throws IOException {
         try {
             super.sync();
+            synced = true;
         } catch (IOException | RuntimeException e) {
             logFailure.set(e);
             throw e;
         }
+    }
+
+    public boolean wasSynced() {
+        return synced;
     }
 
     @Override

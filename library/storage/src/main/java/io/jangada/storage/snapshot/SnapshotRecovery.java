@@ -10,7 +10,7 @@ import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.file.Remedies;
 import io.jangada.storage.format.FolderIdentity;
-import io.jangada.storage.format.FolderKind;
+import io.jangada.storage.log.LogFolder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +33,7 @@ public final class SnapshotRecovery {
     private @Nullable CorruptSnapshotException damage;
 
     private String damagedSnapshot = "";
+    private List<String> names = List.of();
 
     private @Nullable MissingSnapshot missing;
     private final List<String> damagedFiles = new ArrayList<>();
@@ -89,16 +90,14 @@ public final class SnapshotRecovery {
     /**
      * Returns the intact snapshots, and verifies the newest one completely if it is {@linkplain Needed needed}.
      *
-     * <p>All of them are durable afterwards. The previous process may have stopped between the rename of a snapshot and
-     * the sync of the folder.
+     * <p>The previous process may have stopped between the rename of a snapshot and the sync of the folder. So this
+     * syncs the folder, unless the log can replace such a snapshot.
+     *
+     * @param coveredIndex a committed entry of a log that syncs the folder before it compacts
      */
-    public SnapshotCatalog run() throws IOException {
-        List<String> names = disk.list();
-        for (String staged : List.of(FileNames.SNAPSHOT_STAGED, FileNames.PART_STAGED)) {
-            if (names.contains(staged)) {
-                disk.delete(staged);
-            }
-        }
+    public SnapshotCatalog run(long coveredIndex) throws IOException {
+        names = disk.list();
+        LogFolder.deleteIfPresent(disk, names, List.of(FileNames.SNAPSHOT_STAGED, FileNames.PART_STAGED));
         SnapshotCatalog catalog = new SnapshotCatalog();
         List<String> newestFirst = new ArrayList<>(FileNames.snapshotsIn(names));
         newestFirst.sort((one, other) -> other.compareTo(one));
@@ -121,8 +120,7 @@ public final class SnapshotRecovery {
             }
         }
         findMissing(catalog);
-        // A host starts thousands of groups, so it omits a sync that has nothing to make durable.
-        if (folder.kind() != FolderKind.SHARED || !newestFirst.isEmpty()) {
+        if (coveredIndex < (newestFirst.isEmpty() ? 0 : FileNames.indexOf(newestFirst.get(0)))) {
             disk.sync();
         }
         return catalog;
@@ -182,8 +180,8 @@ public final class SnapshotRecovery {
      * Deletes it otherwise, and returns null.
      */
     public @Nullable IncomingSnapshot resume(SnapshotCatalog catalog, PartStore parts) throws IOException {
-        if (!disk.list().contains(FileNames.SNAPSHOT_INCOMING)) {
-            deleteIfPresent(FileNames.PART_INCOMING);
+        if (!names.contains(FileNames.SNAPSHOT_INCOMING)) {
+            LogFolder.deleteIfPresent(disk, names, List.of(FileNames.PART_INCOMING));
             return null;
         }
         long newest = catalog.newest().map(snapshot -> snapshot.meta().index()).orElse(0L);
@@ -197,14 +195,7 @@ public final class SnapshotRecovery {
             // Continuing writes to the file. A full disk must not prevent the start: the other node sends it again.
             LOG.info(inGroup("deleting {} in {}: {}"), FileNames.SNAPSHOT_INCOMING, disk.location(), e.getMessage());
         }
-        disk.delete(FileNames.SNAPSHOT_INCOMING);
-        deleteIfPresent(FileNames.PART_INCOMING);
+        LogFolder.deleteIfPresent(disk, disk.list(), List.of(FileNames.SNAPSHOT_INCOMING, FileNames.PART_INCOMING));
         return null;
-    }
-
-    private void deleteIfPresent(String name) throws IOException {
-        if (disk.list().contains(name)) {
-            disk.delete(name);
-        }
     }
 }

@@ -1,0 +1,170 @@
+package io.jangada.testkit.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.LocalNetwork;
+import io.jangada.RaftHost;
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Ends a host at each disk operation while it creates, corrects, compacts, removes and restarts groups. After that,
+ * each finished call must be in force, and a power failure must not change what a restart has shown.
+ */
+class HostCrashTest {
+    private static final GroupId ALONE = new GroupId(1);
+    private static final GroupId WAITING = new GroupId(2);
+    private static final String ABSENT = "absent";
+    private static final String REMOVED = "removed";
+
+    @Test
+    void oneSeed() throws IOException {
+        endAtEachOperation(0);
+    }
+
+    @Test
+    @Tag("release")
+    void manySeeds() throws IOException {
+        for (int seed = 1; seed <= 20; seed++) {
+            endAtEachOperation(seed);
+        }
+    }
+
+    private static void endAtEachOperation(int seed) throws IOException {
+        boolean finished = false;
+        for (int operation = 0; !finished; operation++) {
+            for (boolean killed : new boolean[] {true, false}) {
+                finished = new Run(seed * 1_000L + operation).endAfter(operation, killed);
+            }
+        }
+    }
+
+    private static Membership voters(int count) {
+        return Membership.ofVoters(
+                IntStream.rangeClosed(1, count).mapToObj(NodeId::of).toArray(NodeId[]::new));
+    }
+
+    /** A host stores members with an identity in a file. */
+    private static Membership identified(int count) {
+        return new Membership(voters(count).voters(), List.of(), List.of(), new TreeMap<>(), new TreeMap<>(), 9);
+    }
+
+    private static final class Run {
+        private final long seed;
+        private final SteppedMachine machine;
+        /** The state of the waiting group after the last finished call, and after the interrupted one. */
+        private final List<Object> allowed = new ArrayList<>(List.of(ABSENT));
+
+        private int commands;
+
+        Run(long seed) {
+            this.seed = seed;
+            this.machine = new SteppedMachine(seed);
+        }
+
+        private RaftHost host() throws IOException {
+            return machine.host(1, new LocalNetwork()).segmentBytes(64 << 10).start();
+        }
+
+        /** Returns whether the script needs no more than this number of operations. */
+        boolean endAfter(int operations, boolean killed) throws IOException {
+            machine.failAfter(operations);
+            try {
+                script();
+            } catch (Exception e) {
+                assertThat(machine.operations).as("%s", e).hasValueGreaterThan(operations);
+            }
+            boolean finished = machine.operations.get() <= operations;
+            Random random = new Random(machine.newSeed());
+            machine.kill();
+            if (!killed) {
+                machine.cutPower(Survival.random(random));
+                machine.failAfter(random.nextInt(20));
+                try {
+                    host();
+                } catch (IOException e) {
+                    assertThat(e).hasStackTraceContaining("the power fails");
+                }
+                machine.cutPower(Survival.random(random));
+            }
+            check();
+            machine.cutPower(Survival.NOTHING);
+            check();
+            return finished;
+        }
+
+        private void script() throws Exception {
+            RaftHost first = host();
+            RaftNode<Integer> node = startAlone(first);
+            commands = machine.await(node.propose(new byte[1]));
+            machine.run(30);
+            machine.await(node.takeSnapshot());
+            machine.run(5);
+            startWaiting(first, voters(2));
+            change(ABSENT, () -> first.discard(WAITING));
+            startWaiting(first, voters(3));
+            first.close();
+
+            RaftHost second = host();
+            startAlone(second);
+            for (Membership corrected : List.of(voters(4), identified(5), voters(6))) {
+                startWaiting(second, corrected);
+            }
+            change(REMOVED, () -> second.remove(WAITING));
+            change(
+                    Membership.NONE,
+                    second.group(WAITING, new SteppedMachine.Counter()).join()::start);
+        }
+
+        private static RaftNode<Integer> startAlone(RaftHost host) throws IOException {
+            return host.group(ALONE, new SteppedMachine.Counter())
+                    .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0))
+                    .start();
+        }
+
+        private void startWaiting(RaftHost host, Membership members) throws Exception {
+            change(members, host.group(WAITING, new SteppedMachine.Counter()).membership(members)::start)
+                    .close();
+        }
+
+        private <T> T change(Object state, Callable<T> call) throws Exception {
+            allowed.add(state);
+            T result = call.call();
+            allowed.remove(0);
+            return result;
+        }
+
+        private void check() throws IOException {
+            RaftHost host = host();
+            Object found = host.hasRemoved(WAITING) ? REMOVED : ABSENT;
+            if (host.groups().contains(WAITING)) {
+                found = host.group(WAITING, new SteppedMachine.Counter())
+                        .start()
+                        .status()
+                        .raft()
+                        .currentMembership();
+            }
+            assertThat(allowed).as("seed %d", seed).contains(found);
+            allowed.retainAll(List.of(found));
+            assertThat(commands == 0 || host.groups().contains(ALONE))
+                    .as("seed %d", seed)
+                    .isTrue();
+            int count = machine.await(startAlone(host).propose(new byte[1]));
+            assertThat(count).as("seed %d", seed).isBetween(commands + 1, Math.max(2, commands + 1));
+            commands = count;
+            machine.run(5);
+        }
+    }
+}
