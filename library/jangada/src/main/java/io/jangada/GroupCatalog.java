@@ -75,7 +75,6 @@ final class GroupCatalog implements Closeable {
         CatalogLog.Content content = log.recover();
         List<byte[]> entries = content == null ? List.of() : content.entries();
         boolean complete = content != null && content.fromStart();
-        Map<ByteBuffer, Membership> decoded = new HashMap<>(); // most groups have the same members
         for (int i = 0; i < entries.size(); i++) {
             ByteBuffer bytes = ByteBuffer.wrap(entries.get(i));
             GroupId group = new GroupId(bytes.getLong());
@@ -83,9 +82,8 @@ final class GroupCatalog implements Closeable {
             if (group.equals(LIST_FOLLOWS)) {
                 complete |= i + incarnation < entries.size();
             } else {
-                Membership members = decoded.computeIfAbsent(
-                        ByteBuffer.wrap(CatalogLog.attachmentOf(entries.get(i))),
-                        key -> key.hasRemaining() ? MembershipCodec.decode(key.array()) : null);
+byte[] attached = CatalogLog.attachmentOf(entries.get(i));
+Membership members = attached.length == 0 ? null : MembershipCodec.decode(attached);
                 groups.put(group, new Listing(incarnation, removalsIn(bytes, incarnation), members));
             }
         }

@@ -167,7 +167,7 @@ final class InitialMembers {
         Map<NodeId, String> others = new TreeMap<>();
         settings.members().forEach((node, configured) -> {
             String known = membership.infoOf(node).address();
-            InetSocketAddress address = site.read(configured.address());
+            InetSocketAddress address = known.equals(configured.address()) ? null : site.read(configured.address());
             if (!known.isEmpty() && address != null && !address.equals(site.read(known))) {
                 others.put(node, configured.address());
             }

@@ -1,5 +1,6 @@
 package io.jangada.transport.address;
 
+import java.util.regex.Pattern;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record HostAndPort(String host, int port) {
     private static final int MAX_PORT = 65_535;
+private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
+private static final Pattern VISIBLE = Pattern.compile("[!-~]+");
 
     /** Returns the parts of the text, or null if it has no host or no valid port. Does not check the host. */
     public static @Nullable HostAndPort split(String text) {
         int colon = text.lastIndexOf(':');
         String digits = text.substring(colon + 1);
-        if (colon < 1 || !digits.matches("[0-9]{1,5}")) {
+        if (colon < 1 || !PORT.matcher(digits).matches()) {
             return null;
         }
         int port = Integer.parseInt(digits);
@@ -41,7 +44,7 @@ public record HostAndPort(String host, int port) {
 
     /** Returns whether the host has only visible ASCII characters, and is not empty without its brackets. */
     public boolean isPrintable() {
-        return bareHost().matches("[!-~]+");
+        return VISIBLE.matcher(bareHost()).matches();
     }
 
     /** Returns the host without the brackets of an IPv6 address. */
