@@ -82,8 +82,8 @@ final class GroupCatalog implements Closeable {
             if (group.equals(LIST_FOLLOWS)) {
                 complete |= i + incarnation < entries.size();
             } else {
-byte[] attached = CatalogLog.attachmentOf(entries.get(i));
-Membership members = attached.length == 0 ? null : MembershipCodec.decode(attached);
+                byte[] attached = CatalogLog.attachmentOf(entries.get(i));
+                Membership members = attached.length == 0 ? null : MembershipCodec.decode(attached);
                 groups.put(group, new Listing(incarnation, removalsIn(bytes, incarnation), members));
             }
         }

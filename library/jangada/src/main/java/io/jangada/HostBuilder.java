@@ -18,6 +18,7 @@ import io.jangada.transport.PeerTls;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,7 +36,8 @@ public final class HostBuilder {
     private long memoryBytes;
 
     private boolean spreadsLeaders = true;
-    private @Nullable HostFolder folder;
+    private @Nullable Path folder;
+    private boolean inMemory;
     private @Nullable HostEnvironment customEnvironment;
 
     private @Nullable StateMachineFactory<?> factory;
@@ -68,13 +70,14 @@ public final class HostBuilder {
 
     /** Sets the folder for the data of all groups. It is created if it does not exist. */
     public HostBuilder directory(Path path) {
-        folder = new HostFolder.OnDisk(requireNonNull(path, "path"));
+        folder = requireNonNull(path, "path");
         return this;
     }
 
     /** Keeps the data of all groups in memory until the host is closed, for tests. */
     public HostBuilder inMemory() {
-        folder = new HostFolder.InMemory();
+        folder = null;
+        inMemory = true;
         return this;
     }
 
@@ -261,14 +264,14 @@ public final class HostBuilder {
     }
 
     private HostEnvironment systemEnvironment(NodeId self) {
-        if (folder == null) {
+        if (folder == null && !inMemory) {
             throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
         }
-        return new SystemEnvironment(folder, WorkerPool.start("jangada-" + self, threads));
+        return new SystemEnvironment(folder, new ConcurrentHashMap<>(), WorkerPool.start("jangada-" + self, threads));
     }
 
     private LogOptions logOptions(HostEnvironment environment) {
-        boolean onDisk = customEnvironment == null && folder instanceof HostFolder.OnDisk;
+        boolean onDisk = customEnvironment == null && folder != null;
         return new LogOptions(
                 onDisk ? logOptions.segmentBytes() : Math.min(1 << 20, logOptions.segmentBytes()),
                 logOptions.writeBufferBytes(),

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The data of the groups of a host: their shared log, and a folder for the snapshots and members of each. */
+/** The data of the groups of a host: their shared log, and a folder for the snapshots of each. */
 record HostStores(SharedLog log, HostEnvironment environment) {
     /**
      * Deletes the folder of a group, and then removes the group from the log. So a removed group that is still in the

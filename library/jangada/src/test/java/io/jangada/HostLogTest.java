@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -133,7 +134,7 @@ class HostLogTest {
     @Test
     void aGroupKeepsNoTrailingEntriesBeyondTheBudget() throws Exception {
         HostEnvironment real = new SystemEnvironment(
-                new HostFolder.InMemory(), WorkerPool.start("budget", new WorkerPool.Sizes(1, 1, 1)));
+                null, new ConcurrentHashMap<>(), WorkerPool.start("budget", new WorkerPool.Sizes(1, 1, 1)));
         Disk small = new ForwardingDisk(real.openLog()) {
             @Override
             public long usableBytes() {

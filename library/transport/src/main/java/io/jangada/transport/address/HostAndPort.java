@@ -1,7 +1,7 @@
 package io.jangada.transport.address;
 
-import java.util.regex.Pattern;
 import java.net.InetSocketAddress;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record HostAndPort(String host, int port) {
     private static final int MAX_PORT = 65_535;
-private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
-private static final Pattern VISIBLE = Pattern.compile("[!-~]+");
+    private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
+    private static final Pattern VISIBLE = Pattern.compile("[!-~]+");
 
     /** Returns the parts of the text, or null if it has no host or no valid port. Does not check the host. */
     public static @Nullable HostAndPort split(String text) {
