@@ -163,7 +163,7 @@ class HostLogTest {
     }
 
     @Test
-    void aGroupKeepsOnlyItsSnapshotsAndMembersInItsFolder() throws IOException {
+    void aGroupKeepsOnlyItsSnapshotsInItsFolder() throws IOException {
         try (RaftHost host = startHost(1)) {
             RaftNode<String> node = start(host, FIRST, new Lines(), 0);
             propose(node, "a");
@@ -171,7 +171,7 @@ class HostLogTest {
         }
         try (Stream<Path> files = Files.list(folderOf(FIRST));
                 LogInspection inspection = LogInspection.open(folderOf(FIRST))) {
-            assertThat(files.map(Path::toString)).hasSize(2).allMatch(name -> name.matches(".*(MEMBERS|\\.snapshot)"));
+            assertThat(files.map(Path::toString)).hasSize(1).allMatch(name -> name.endsWith(".snapshot"));
             assertThat(inspection.snapshots()).singleElement().matches(line -> line.defect()
                     .isEmpty());
         }
