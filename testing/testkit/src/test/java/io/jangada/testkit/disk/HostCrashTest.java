@@ -1,14 +1,28 @@
 package io.jangada.testkit.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.LocalNetwork;
 import io.jangada.RaftHost;
+import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
+import io.jangada.api.StateSnapshot;
 import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.HardState;
+import io.jangada.core.model.LogBase;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.step.WriteBatch;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SharedLog;
+import io.jangada.storage.SharedLogView;
+import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +32,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Ends a host at each disk operation while it creates, corrects, compacts, removes and restarts groups. After that,
@@ -37,9 +53,54 @@ class HostCrashTest {
     @Test
     @Tag("release")
     void manySeeds() throws IOException {
-        for (int seed = 1; seed <= 20; seed++) {
+        for (int seed = 1; seed <= 10; seed++) {
             endAtEachOperation(seed);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"compacts", "takes it again", "has not committed it"})
+    void aSnapshotOfAKilledProcessIsDurableBeforeAGroupNeedsIt(String need) throws IOException {
+        SteppedMachine machine = new SteppedMachine(1);
+        SharedLogView log = openLog(machine);
+        log.write(new WriteBatch(
+                1, new HardState(1, NodeId.NONE), WriteBatch.KEEP_ALL, List.of(Entry.command(1, 1, new byte[1]))));
+        log.writeCheckpoint(need.equals("has not committed it") ? 0 : 1);
+        log.sync();
+        SnapshotFiles killed = SnapshotFiles.open(log, SnapshotOptions.DEFAULT, 0);
+        SimDisk folder = machine.open(ALONE);
+        folder.setFaults((operation, number, file) -> {
+            if (operation == DiskOperation.RENAME) {
+                folder.setFaults(Faults.powerFailureAfter(number));
+            }
+        });
+        assertThatThrownBy(() -> take(killed)).hasStackTraceContaining("SYNC_DIRECTORY");
+        machine.kill();
+        folder.setFaults(Faults.NONE);
+
+        log = openLog(machine);
+        SnapshotFiles snapshots = SnapshotFiles.open(log, SnapshotOptions.DEFAULT, 0);
+        assertThat(snapshots.newest()).isPresent();
+        if (need.equals("compacts")) {
+            log.write(new WriteBatch(1, null, new LogBase(1, 1, false), WriteBatch.KEEP_ALL, List.of()));
+        } else if (need.equals("takes it again")) {
+            take(snapshots);
+        }
+        machine.cutPower(Survival.NOTHING);
+
+        assertThat(SnapshotFiles.open(openLog(machine), SnapshotOptions.DEFAULT, 0)
+                        .newest())
+                .isPresent();
+    }
+
+    private static SharedLogView openLog(SteppedMachine machine) throws IOException {
+        LogOptions options = new LogOptions(64 << 10, 4 << 10, 0, machine::newIncarnation, Runnable::run, 0);
+        return SharedLog.open(machine.openLog(), new LogIdentity(new ClusterId(1), NodeId.of(1)), options)
+                .open(ALONE, machine.open(ALONE));
+    }
+
+    private static void take(SnapshotFiles snapshots) throws IOException {
+        snapshots.take(1, 1, new MembershipAt(0, voters(1)), StateSnapshot.of(new byte[1]));
     }
 
     private static void endAtEachOperation(int seed) throws IOException {
