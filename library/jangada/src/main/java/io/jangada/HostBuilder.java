@@ -70,7 +70,7 @@ public final class HostBuilder {
 
     /** Sets the folder for the data of all groups. It is created if it does not exist. */
     public HostBuilder directory(Path path) {
-        folder = requireNonNull(path, "path");
+        folder = requireNonNull(path, "path").toAbsolutePath().normalize();
         return this;
     }
 
