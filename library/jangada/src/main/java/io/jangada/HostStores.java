@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The data of the groups of a host: their shared log, and a folder for the snapshots and members of each. */
+/** The data of the groups of a host: their shared log, and a folder for the snapshots of each. */
 record HostStores(SharedLog log, HostEnvironment environment) {
     /**
      * Deletes the folder of a group, and then removes the group from the log. So a removed group that is still in the
@@ -49,17 +49,19 @@ record HostStores(SharedLog log, HostEnvironment environment) {
      * Returns whether the data of a closed replica proves that it is a first member without a vote or an entry. No peer
      * relies on such a replica.
      */
-    boolean isUnused(GroupId group, long logIncarnation) {
+    boolean isUnused(GroupId group, GroupCatalog catalog) {
         try {
             Disk folder = environment.open(group);
             try (SharedLogView view = log.open(group, folder);
                     SnapshotFiles snapshots = SnapshotFiles.open(view, SnapshotOptions.DEFAULT, Long.MAX_VALUE)) {
-                Membership first = new MembersFile(folder).readOrNone();
+                MembersFile file = new MembersFile(folder);
+                Membership listed = catalog.firstMembersOf(group);
+                Membership first = listed == null || file.exists() ? file.readOrNone() : listed;
                 Optional<SnapshotMeta> backup = snapshots
                         .newest()
                         .filter(newest -> FirstIdentity.of(newest, group, first.members()) == first.identity());
                 LogState state = view.recovered();
-                return view.incarnation() == logIncarnation
+                return view.incarnation() == catalog.logIncarnation(group)
                         && !first.isNone()
                         && state.promised().isNothing()
                         && state.hardState().votedFor().isNone()

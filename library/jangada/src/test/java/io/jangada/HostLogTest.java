@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -133,7 +134,7 @@ class HostLogTest {
     @Test
     void aGroupKeepsNoTrailingEntriesBeyondTheBudget() throws Exception {
         HostEnvironment real = new SystemEnvironment(
-                new HostFolder.InMemory(), WorkerPool.start("budget", new WorkerPool.Sizes(1, 1, 1)));
+                null, new ConcurrentHashMap<>(), WorkerPool.start("budget", new WorkerPool.Sizes(1, 1, 1)));
         Disk small = new ForwardingDisk(real.openLog()) {
             @Override
             public long usableBytes() {
@@ -162,7 +163,7 @@ class HostLogTest {
     }
 
     @Test
-    void aGroupKeepsOnlyItsSnapshotsAndMembersInItsFolder() throws IOException {
+    void aGroupKeepsOnlyItsSnapshotsInItsFolder() throws IOException {
         try (RaftHost host = startHost(1)) {
             RaftNode<String> node = start(host, FIRST, new Lines(), 0);
             propose(node, "a");
@@ -170,7 +171,7 @@ class HostLogTest {
         }
         try (Stream<Path> files = Files.list(folderOf(FIRST));
                 LogInspection inspection = LogInspection.open(folderOf(FIRST))) {
-            assertThat(files.map(Path::toString)).hasSize(2).allMatch(name -> name.matches(".*(MEMBERS|\\.snapshot)"));
+            assertThat(files.map(Path::toString)).hasSize(1).allMatch(name -> name.endsWith(".snapshot"));
             assertThat(inspection.snapshots()).singleElement().matches(line -> line.defect()
                     .isEmpty());
         }
