@@ -8,9 +8,8 @@ import io.jangada.cli.pod.PodFolder;
 import io.jangada.cli.pod.PodName;
 import io.jangada.cli.pod.ReplicaCount;
 import io.jangada.cli.pod.SurplusRemoval;
-import io.jangada.server.command.ServerCommand;
+import io.jangada.server.command.ServerProcess;
 import io.jangada.server.config.ConfigException;
-import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
@@ -76,7 +75,8 @@ final class PodCommand extends ClientCommand {
         Settings fixed = new Settings();
         // Only PodFolder may found a cluster.
         fixed.put(Setting.INITIAL_CLUSTER_STATE, "existing", "jangada pod");
-        ServerConfig config = ConfigReader.read(file, fixed, System.getenv());
+        ServerProcess process = ServerProcess.configure(file, fixed, System.getenv());
+        ServerConfig config = process.config();
         PodName pod = PodName.parse(config.name())
                 .filter(name -> config.advertisePeerUrl().host().startsWith(name + "."))
                 .orElseThrow(() -> new ConfigException("Cannot run '" + config.name() + "' at "
@@ -86,7 +86,7 @@ final class PodCommand extends ClientCommand {
         new PodFolder(pod, config, this::endpoints, replicas, foundingPort, first).prepare();
         SurplusRemoval removal = new SurplusRemoval(pod, this::endpoints, replicas);
         removal.begin();
-        return ServerCommand.run(config, removal::beforeStop);
+        return process.run(removal::beforeStop);
     }
 
     private static String apiServer() {

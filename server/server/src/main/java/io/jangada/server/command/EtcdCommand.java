@@ -1,9 +1,6 @@
 package io.jangada.server.command;
 
-import io.jangada.server.JangadaServer;
-import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
-import io.jangada.server.observe.ProcessLog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -78,15 +75,7 @@ final class EtcdCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ProcessExit exit = new ProcessExit();
-        return exit.run(() -> {
-            ServerConfig config = EtcdSettings.read(flags(), environment, ProcessLog::configure);
-            ReadyReports reports =
-                    new ReadyReports(config.listenClientUrls(), environment.get(SystemdNotification.VARIABLE), exit);
-            JangadaServer server = JangadaServer.start(config, reports);
-            reports.listening();
-            return server;
-        });
+        return ServerProcess.configureLikeEtcd(flags(), environment).run(() -> {});
     }
 
     private Map<String, String> flags() {

@@ -25,11 +25,6 @@ public final class ProcessExit {
      *
      * @throws StartException if the server cannot start
      */
-    public int run(Supplier<JangadaServer> start) throws InterruptedException {
-        return run(start, () -> {});
-    }
-
-    /** Also runs {@code beforeStop} while the server still works. Two threads may call it, and it must block both. */
     int run(Supplier<JangadaServer> start, Runnable beforeStop) throws InterruptedException {
         CompletableFuture<JangadaServer> started = new CompletableFuture<>();
         onSignal(() -> {

@@ -1,16 +1,8 @@
 package io.jangada.server.command;
 
-import io.jangada.server.JangadaServer;
-import io.jangada.server.config.ConfigReader;
-import io.jangada.server.config.EnvironmentSource;
-import io.jangada.server.config.LogSettings;
-import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
-import io.jangada.server.config.Settings;
-import io.jangada.server.observe.ProcessLog;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -60,28 +52,10 @@ public final class ServerCommand implements Callable<Integer> {
         return SettingFlags.addTo(new CommandLine(new ServerCommand()), EnumSet.allOf(Setting.class));
     }
 
-    /**
-     * Runs a server until the process ends, and returns the exit code.
-     *
-     * @param beforeStop runs while the server still works. Two threads may call it, and it must block both
-     */
-    public static int run(ServerConfig config, Runnable beforeStop) throws InterruptedException {
-        ProcessExit exit = new ProcessExit();
-        return exit.run(() -> JangadaServer.start(config, new EventPrinter(null, exit)), beforeStop);
-    }
-
     @Override
     public Integer call() throws InterruptedException {
-        ProcessExit exit = new ProcessExit();
-        return exit.run(() -> {
-            Settings settings = ConfigReader.merge(file, SettingFlags.of(spec.commandLine()), System.getenv());
-            ProcessLog.configure(LogSettings.of(settings));
-            EnvironmentSource.logIgnored(System.getenv());
-            ServerConfig config = ConfigReader.read(null, settings, Map.of());
-            if (exitWithParent) {
-                exit.requestAtEndOfInput();
-            }
-            return JangadaServer.start(config, new EventPrinter(reportEvents ? System.out : null, exit));
-        });
+        return ServerProcess.configure(file, SettingFlags.of(spec.commandLine()), System.getenv())
+                .withParent(exitWithParent, reportEvents)
+                .run(() -> {});
     }
 }

@@ -10,7 +10,6 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.server.JangadaServer;
 import io.jangada.server.client.ServerEndpoint;
-import io.jangada.server.config.ConfigReader;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
@@ -41,9 +40,8 @@ public final class TrainingRun {
                 FREE_PORT,
                 "--listen-peer-urls",
                 FREE_PORT);
-        ProcessExit exit = new ProcessExit();
-        try (JangadaServer server = JangadaServer.start(
-                ConfigReader.read(null, SettingFlags.of(line), Map.of()), new EventPrinter(null, exit))) {
+        try (JangadaServer server =
+                ServerProcess.configure(null, SettingFlags.of(line), Map.of()).start()) {
             String address = "127.0.0.1:" + server.clientPort();
             KVGrpc.KVBlockingStub client =
                     ServerEndpoint.parse(address, Duration.ofSeconds(20)).kv();
