@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Converts a backup to a file that the tools of etcd verify and restore. Needs no server.",
             "%nThe file has the keys with their history, the leases, the users and the roles, but no alarms. etcd"
-                    + " cannot check passwords that were set in Jangada; set new ones with --passwords. The folder of"
+                    + " cannot check passwords that have PBKDF2 hashes; set new ones with --passwords. The folder of"
                     + " OUTPUT needs space for twice its size.%n"
         },
         exitCodeListHeading = "%nExit codes:%n",

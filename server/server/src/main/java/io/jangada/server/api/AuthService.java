@@ -250,7 +250,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     private CompletableFuture<String> hash(String password, String hashed, UnaryCall<?> call) {
         if (hashed.isEmpty()) {
-            CompletableFuture<String> hash = passwords.hash(password, LoginConnection.current());
+            CompletableFuture<String> hash =
+                    passwords.hash(password, hashedPasswords.allCanCheck(), LoginConnection.current());
             // The queue would keep the request after its charge has ended.
             call.whenCancelled(() -> hash.cancel(false));
             return hash;

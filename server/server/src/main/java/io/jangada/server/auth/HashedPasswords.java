@@ -29,6 +29,11 @@ public final class HashedPasswords {
         this.features = features;
     }
 
+    /** Returns whether all members can check bcrypt hashes. */
+    public boolean allCanCheck() {
+        return clusterView.features().isAvailable(ClusterFeature.BCRYPT);
+    }
+
     /**
      * Returns the hash as soon as all members can check it. Otherwise the future fails after a few seconds.
      *

@@ -7,18 +7,22 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.regex.Pattern;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
- * Hashes of passwords, such as {@code pbkdf2-sha256$200000$<salt>$<hash>}. The text contains everything that is needed
- * to check a password, so later versions can use other algorithms for new passwords. One hash takes about 0.04 s of CPU
- * time. Passwords from etcd have bcrypt hashes, such as {@code $2a$10$<salt and hash>}.
+ * Hashes of passwords: {@code $2a$10$<salt and hash>} for bcrypt, which etcd can check too, or
+ * {@code pbkdf2-sha256$200000$<salt>$<hash>}, which all releases can check and which has no limit of length.
  */
 public final class PasswordHash {
     private static final String ALGORITHM = "pbkdf2-sha256";
 
     /** Tests can set the property to log in faster. */
     private static final int ROUNDS = Math.max(1_000, Integer.getInteger("jangada.password.rounds", 200_000));
+
+    /** The cost of etcd, 10, at the default rounds. Each step doubles the work. */
+    private static final int COST = Math.max(4, 10 + Math.getExponent(ROUNDS / 200_000.0));
 
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 32;
@@ -28,7 +32,7 @@ public final class PasswordHash {
     static final String OF_NO_PASSWORD = text(ROUNDS, new byte[SALT_BYTES], new byte[HASH_BYTES]);
 
     /** A hash that no password has, in the format of etcd. */
-    public static final String OF_NO_PASSWORD_IN_BCRYPT = "$2a$10$" + ".".repeat(53);
+    public static final String OF_NO_PASSWORD_IN_BCRYPT = "$2a$" + COST / 10 + COST % 10 + "$" + ".".repeat(53);
 
     /** bcrypt ignores the rest of a longer password. */
     public static final int MAX_BCRYPT_BYTES = 72;
@@ -49,13 +53,19 @@ public final class PasswordHash {
         return BCRYPT.matcher(hash).matches();
     }
 
-    /** Returns a new hash for etcd, with its default cost. The password has at most {@link #MAX_BCRYPT_BYTES}. */
+    /** Returns a new hash for etcd. The password has at most {@link #MAX_BCRYPT_BYTES}. */
     public static String bcryptOf(String password) {
-        return BCrypt.hashpw(password, BCrypt.gensalt("$2a", 10, RANDOM));
+        return BCrypt.hashpw(password, BCrypt.gensalt("$2a", COST, RANDOM));
     }
 
-    /** Returns a new hash of this password. */
-    static String of(String password) {
+    /** Returns a new hash in which each byte of the password counts. It uses bcrypt if that is allowed and possible. */
+    static String of(String password, boolean bcryptAllowed) {
+        // bcrypt marks the end with a zero byte. If that does not fit, all longer passwords with this prefix match.
+        if (bcryptAllowed
+                && password.getBytes(StandardCharsets.UTF_8).length < MAX_BCRYPT_BYTES
+                && password.indexOf(0) < 0) {
+            return bcryptOf(password);
+        }
         byte[] salt = new byte[SALT_BYTES];
         RANDOM.nextBytes(salt);
         return text(ROUNDS, salt, compute(password, salt, ROUNDS));
@@ -84,11 +94,13 @@ public final class PasswordHash {
 
     private static byte[] compute(String password, byte[] salt, int rounds) {
         // The dot is part of the format, because the JDK rejects an empty key.
-        byte[] key = ("." + password).getBytes(StandardCharsets.UTF_8);
+        PBEKeySpec key = new PBEKeySpec(("." + password).toCharArray(), salt, rounds, HASH_BYTES * Byte.SIZE);
         try {
-            return Pbkdf2.derive(key, salt, rounds);
+            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                    .generateSecret(key)
+                    .getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot hash a password with the SHA-256 of this Java", e);
+            throw new IllegalStateException("cannot hash a password with the PBKDF2 of this Java", e);
         }
     }
 }

@@ -63,11 +63,15 @@ public final class Passwords {
     }
 
     /** Returns the hash of a new password. An empty password gets a hash that no password has. */
-    public CompletableFuture<String> hash(String password, LoginConnection connection) {
+    public CompletableFuture<String> hash(String password, boolean bcryptAllowed, LoginConnection connection) {
         requireShort(password);
         return isEmpty(password)
-                ? CompletableFuture.completedFuture(PasswordHash.OF_NO_PASSWORD)
-                : queue.submit(connection, () -> PasswordHash.of(password));
+                ? CompletableFuture.completedFuture(ofNoPassword(bcryptAllowed))
+                : queue.submit(connection, () -> PasswordHash.of(password, bcryptAllowed));
+    }
+
+    private static String ofNoPassword(boolean bcrypt) {
+        return bcrypt ? PasswordHash.OF_NO_PASSWORD_IN_BCRYPT : PasswordHash.OF_NO_PASSWORD;
     }
 
     /** PBKDF2 ignores zero bytes at the end of a password. */
@@ -81,7 +85,10 @@ public final class Passwords {
      */
     CompletableFuture<?> check(String name, String password, AuthState state, LoginConnection connection) {
         User user = state.users().get(name);
-        String hash = user == null || user.passwordHash().isEmpty() ? PasswordHash.OF_NO_PASSWORD : user.passwordHash();
+        // The two algorithms differ in time, so a missing hash imitates that of root.
+        User root = state.users().get("root");
+        boolean bcrypt = root == null || root.passwordHash().isEmpty() || PasswordHash.isBcrypt(root.passwordHash());
+        String hash = user == null || user.passwordHash().isEmpty() ? ofNoPassword(bcrypt) : user.passwordHash();
         return new Check(user == null ? ofOtherNames : ofUsers, connection.sourceOf(name), password, hash, connection)
                 .start();
     }

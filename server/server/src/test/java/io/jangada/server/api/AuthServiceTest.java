@@ -276,12 +276,26 @@ class AuthServiceTest {
         String hash = PasswordHash.bcryptOf(longest);
         assertThatThrownBy(() -> changeToHash(hash)).hasMessageContainingAll("FAILED_PRECONDITION", "n1, n2");
         port.node().become(TestPort.members(0x9, ClusterFeature.BCRYPT.level()));
-        assertThatThrownBy(() -> changeToHash(hash.replace("$10$", "$15$"))).hasMessageContaining("at most 14");
+        assertThatThrownBy(() -> changeToHash(hash.replace("$04$", "$15$"))).hasMessageContaining("at most 14");
         changeToHash(hash);
         new TestUsers(port);
         assertError(() -> login("u", "pw"), LOGIN_FAILED);
         assertThat(login("u", longest)).isNotEmpty();
         assertThat(login("u", longest + "ignored, as in etcd")).isNotEmpty();
+    }
+
+    @Test
+    void newPasswordsUseBcryptOnlyWhenAllMembersCanCheckIt() {
+        addUser("early", "pw");
+        port.node().become(TestPort.members(0x9, ClusterFeature.BCRYPT.level()));
+        addUser("late", "pw");
+
+        assertThat(port.store().auth().users().values())
+                .map(user -> PasswordHash.isBcrypt(user.passwordHash()))
+                .containsExactly(false, true);
+        new TestUsers(port);
+        assertThat(login("early", "pw")).isNotEmpty();
+        assertThat(login("late", "pw")).isNotEmpty();
     }
 
     private void changeToHash(String hash) {

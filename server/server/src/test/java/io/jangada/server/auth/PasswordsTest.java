@@ -17,14 +17,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that guessing is slow and reveals nothing, while correct logins succeed. The clock stands still. */
 class PasswordsTest {
     private static final AuthState STATE = new AuthState(
             new AuthState.Settings(true, 1, Bytes.EMPTY),
             new TreeMap<>(Map.of(
-                    "alice", new User("alice", PasswordHash.of("pw"), 1, List.of()),
-                    "open", new User("open", PasswordHash.of(""), 1, List.of()),
+                    "alice", new User("alice", PasswordHash.of("pw", true), 1, List.of()),
+                    "open", new User("open", PasswordHash.of("", false), 1, List.of()),
                     "robot", new User("robot", "", 1, List.of()))),
             new TreeMap<>(),
             new TreeMap<>());
@@ -71,15 +73,24 @@ class PasswordsTest {
 
     /** The start of a hash contains its algorithm and the number of rounds. */
     private static String cost(String hash) {
-        return hash.substring(0, hash.indexOf('$', hash.indexOf('$') + 1));
+        return hash.substring(0, hash.indexOf('$', hash.indexOf('$', 1) + 1));
     }
 
-    @Test
-    void aFailedLoginNeedsTheSameWorkForEachName() {
-        for (String user : List.of("alice", "robot", "missing")) {
-            fail(user);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailedLoginNeedsTheSameWorkForEachName(boolean bcrypt) {
+        TreeMap<String, User> users = new TreeMap<>(STATE.users());
+        users.put("root", new User("root", PasswordHash.of("pw", bcrypt), 1, List.of()));
+        AuthState state = new AuthState(STATE.settings(), users, new TreeMap<>(), new TreeMap<>());
+        for (String user : List.of("root", "robot", "missing")) {
+            CompletableFuture<?> login = passwords.check(user, "wrong", state, connection);
+            runThreads();
+            assertThatThrownBy(login::join).hasMessageContaining(ServerError.AUTH_FAILED.text());
         }
-        assertThat(compared).hasSize(3).extracting(PasswordsTest::cost).containsOnly("pbkdf2-sha256$5000");
+        assertThat(compared)
+                .hasSize(3)
+                .extracting(PasswordsTest::cost)
+                .containsOnly(bcrypt ? "$2a$04" : "pbkdf2-sha256$5000");
     }
 
     @Test
