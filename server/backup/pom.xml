@@ -21,6 +21,11 @@
 
   <dependencies>
     <dependency>
+      <!-- For the certificate authorities of S3. -->
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-transport</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.jangada</groupId>
       <artifactId>jangada-kv</artifactId>
     </dependency>

@@ -8,6 +8,8 @@ module io.jangada.transport {
     requires io.netty.transport;
     requires io.netty.transport.classes.epoll;
     requires io.netty.transport.unix.common;
+    // Only for CertificateName. The modules that use that class require it.
+    requires static java.naming;
     requires org.jctools.core;
     requires static org.jspecify;
     requires org.slf4j;
@@ -22,6 +24,7 @@ module io.jangada.transport {
             io.jangada.remote;
     exports io.jangada.transport.tls to
             io.jangada.admin,
+            io.jangada.backup,
             io.jangada.remote,
             io.jangada.server;
     exports io.jangada.transport.x509 to

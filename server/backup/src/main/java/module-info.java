@@ -3,6 +3,7 @@ module io.jangada.backup {
     requires transitive io.jangada.kv;
     requires static transitive org.jspecify;
     requires io.jangada.storage;
+    requires io.jangada.transport;
     requires org.slf4j;
     // jangada-embedded has no archive, and omits these libraries.
     requires static com.exceptionfactory.jagged;

@@ -4,8 +4,8 @@ import io.jangada.admin.AdminWire.Reply;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.api.internal.SafeText;
 import io.jangada.transport.address.HostAndPort;
-import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFailure;
+import io.jangada.transport.tls.TlsSetup;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,12 +15,10 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** Sends single calls to servers. Each failure is an {@link AdminException} that names the endpoint. */
-record AdminCalls(AdminEnvironment environment, @Nullable TlsCredentials credentials) {
+record AdminCalls(AdminEnvironment environment, @Nullable TlsSetup tls) {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int MAX_GREETING_BYTES = 100;
     private static final int MAX_REPLY_BYTES = 64 << 20;
@@ -68,14 +66,15 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsCredentials credent
             download.read(in);
             return reply;
         } catch (IOException e) {
-            TlsFailure tls = TlsFailure.of(e);
-            if (tls.kind() == TlsFailure.Kind.OTHER) {
+            TlsFailure failure = TlsFailure.of(e);
+            if (failure.kind() == TlsFailure.Kind.OTHER) {
                 String cause =
-                        e instanceof UnknownHostException ? "the name is unknown" : SafeText.escape(tls.detail());
+                        e instanceof UnknownHostException ? "the name is unknown" : SafeText.escape(failure.detail());
                 throw new AdminException(step + cause + remedy, passes);
             }
             throw new AdminException(
-                    step + tls.explain("the caller") + ". Check the certificates and authorities of both sides", false);
+                    step + failure.explain("the caller") + ". Check the certificates and authorities of both sides",
+                    false);
         }
     }
 
@@ -87,16 +86,8 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsCredentials credent
     }
 
     private Socket secured(Socket plain, InetSocketAddress address) throws IOException {
-        if (credentials == null) {
-            return plain;
-        }
-        SSLSocket secure = (SSLSocket) credentials
-                .context()
-                .getSocketFactory()
-                .createSocket(plain, HostAndPort.withoutFinalDot(address.getHostString()), address.getPort(), false);
-        SSLParameters parameters = secure.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        secure.setSSLParameters(parameters);
-        return secure;
+        return tls == null
+                ? plain
+                : tls.connect(plain, HostAndPort.withoutFinalDot(address.getHostString()), address.getPort(), true);
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.admin;
 
+import io.jangada.transport.tls.TlsSetup;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
@@ -31,10 +31,8 @@ final class AdminConnection implements Closeable {
     }
 
     /** Runs the handshake, and returns the verified certificate of the caller. */
-    X509Certificate acceptTls(SSLContext context) throws IOException {
-        SSLSocket secure = (SSLSocket) context.getSocketFactory().createSocket(plain, null, false);
-        secure.setEnabledProtocols(new String[] {"TLSv1.3"});
-        secure.setNeedClientAuth(true);
+    X509Certificate acceptTls(TlsSetup tls) throws IOException {
+        SSLSocket secure = tls.accept(plain);
         try {
             secure.startHandshake();
         } catch (SSLException e) {

@@ -8,23 +8,20 @@ import io.jangada.admin.AdminWire.Request;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.internal.SafeText;
+import io.jangada.transport.tls.CertificateName;
 import io.jangada.transport.tls.CertificateText;
 import io.jangada.transport.tls.TlsFiles;
-import io.jangada.transport.tls.WatchedCredentials;
+import io.jangada.transport.tls.TlsSetup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,12 +44,12 @@ public final class AdminServer implements AutoCloseable {
 
     private final AdminActions actions;
     private final ServerSocket port;
-    private final @Nullable WatchedCredentials credentials;
+    private final @Nullable TlsSetup credentials;
     private final Set<String> administrators;
     private final Set<AdminConnection> connections = ConcurrentHashMap.newKeySet();
     private final Thread acceptor = new Thread(this::accept, "jangada-admin");
 
-    private AdminServer(Builder settings, ServerSocket port, @Nullable WatchedCredentials credentials) {
+    private AdminServer(Builder settings, ServerSocket port, @Nullable TlsSetup credentials) {
         this.actions = settings.actions;
         this.administrators = settings.administrators;
         this.port = port;
@@ -106,7 +103,7 @@ public final class AdminServer implements AutoCloseable {
         try (connection) {
             String caller = credentials == null
                     ? "a local program"
-                    : nameOf(connection.acceptTls(credentials.current().context()));
+                    : CertificateName.onlyIn(connection.acceptTls(credentials).getSubjectX500Principal());
             AdminWire.write(connection.out(), AdminWire.GREETING);
             Request request = AdminWire.read(connection.in(), MAX_REQUEST_BYTES, Request.class);
             if (credentials == null || administrators.contains(caller)) {
@@ -128,21 +125,6 @@ public final class AdminServer implements AutoCloseable {
             LOG.debug("a connection for administration has ended: {}", SafeText.escape(e));
         } finally {
             connections.remove(connection);
-        }
-    }
-
-    /** Returns the common name of a certificate; an empty text unless it has exactly one. */
-    private static String nameOf(X509Certificate certificate) {
-        try {
-            List<String> names = new LdapName(
-                            certificate.getSubjectX500Principal().getName())
-                    .getRdns().stream()
-                            .filter(part -> part.size() == 1 && part.getType().equalsIgnoreCase("CN"))
-                            .map(part -> String.valueOf(part.getValue()))
-                            .toList();
-            return names.size() == 1 ? names.get(0) : "";
-        } catch (InvalidNameException e) {
-            return "";
         }
     }
 
@@ -208,7 +190,7 @@ public final class AdminServer implements AutoCloseable {
             try {
                 bind(port, listen);
                 AdminServer server = new AdminServer(
-                        this, port, files == null ? null : WatchedCredentials.open("administration", files));
+                        this, port, files == null ? null : TlsSetup.ofFiles("administration", files, null));
                 server.acceptor.start();
                 return server;
             } catch (Throwable e) {

@@ -18,6 +18,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFiles;
+import io.jangada.transport.tls.TlsSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,8 @@ public final class GroupAdmin {
      */
     public GroupAdmin withTls(Path certificates, Path key, Path authorities) throws IOException {
         TlsFiles files = new TlsFiles(certificates, key, requireNonNull(authorities, "authorities"), null);
-        return new GroupAdmin(endpoints, new AdminCalls(environment, TlsCredentials.read(files)), timeout);
+        return new GroupAdmin(
+                endpoints, new AdminCalls(environment, TlsSetup.of(TlsCredentials.read(files), true)), timeout);
     }
 
     /** Returns a copy in which a new voter has this time to catch up. The default is ten minutes. */

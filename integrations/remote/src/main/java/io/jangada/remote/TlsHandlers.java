@@ -3,63 +3,38 @@ package io.jangada.remote;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.transport.tls.GuardedSslHandler;
-import io.jangada.transport.tls.TlsCredentials;
-import io.jangada.transport.tls.WatchedCredentials;
+import io.jangada.transport.tls.TlsSetup;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /** Creates the TLS handlers of one client or server from its current credentials. Thread-safe. */
 final class TlsHandlers implements AutoCloseable {
-    private final @Nullable WatchedCredentials watched;
-    private final Supplier<SSLContext> context;
-    private final boolean verifiesClients;
+    private final TlsSetup setup;
 
     TlsHandlers(RemoteTls settings) throws IOException {
-        verifiesClients = settings.verifiesClients;
         if (settings.files != null) {
-            WatchedCredentials files = WatchedCredentials.open("remote clients", settings.files);
-            watched = files;
-            context = () -> files.current().context();
+            setup = TlsSetup.ofFiles("remote clients", settings.files, null);
         } else if (settings.context != null) {
-            SSLContext shared = settings.context;
-            watched = null;
-            context = () -> shared;
+            setup = TlsSetup.ofContext(settings.context, settings.verifiesClients);
         } else {
-            TrustManager trust = TlsCredentials.trustOf(requireNonNull(settings.authorities));
-            watched = null;
-            // A new context resumes no session, so each handshake verifies the certificate.
-            context = () -> TlsCredentials.newContext(null, trust);
+            setup = TlsSetup.trusting(requireNonNull(settings.authorities));
         }
     }
 
     SslHandler forServer() {
-        SSLEngine engine = context.get().createSSLEngine();
-        engine.setUseClientMode(false);
-        engine.setNeedClientAuth(verifiesClients);
-        return configured(new GuardedSslHandler(engine));
+        return configured(new GuardedSslHandler(setup.serverEngine(UnaryOperator.identity())));
     }
 
     SslHandler forClientOf(InetSocketAddress server) {
-        SSLEngine engine = context.get().createSSLEngine(server.getHostString(), server.getPort());
-        engine.setUseClientMode(true);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        engine.setSSLParameters(parameters);
-        return configured(new GuardedSslHandler(engine, Network.BLOCKING));
+        return configured(new GuardedSslHandler(setup.clientEngine(server), Network.BLOCKING));
     }
 
     private static SslHandler configured(SslHandler handler) {
-        handler.engine().setEnabledProtocols(new String[] {"TLSv1.3"});
         // The idle timeout of the connection also limits the handshake.
         handler.setHandshakeTimeoutMillis(0);
         handler.setCloseNotifyFlushTimeoutMillis(500);
@@ -68,13 +43,12 @@ final class TlsHandlers implements AutoCloseable {
 
     /** Returns whether the certificate of the other side was revoked after the handshake. */
     boolean isRevoked(SslHandler handler) {
-        if (watched == null || !verifiesClients || !handler.handshakeFuture().isSuccess()) {
+        if (!setup.isMutual() || !handler.handshakeFuture().isSuccess()) {
             return false;
         }
-        TlsCredentials current = watched.current();
         try {
             return Arrays.stream(handler.engine().getSession().getPeerCertificates())
-                    .anyMatch(certificate -> current.isRevoked((X509Certificate) certificate));
+                    .anyMatch(certificate -> setup.isRevoked((X509Certificate) certificate));
         } catch (SSLPeerUnverifiedException e) {
             return true;
         }
@@ -82,8 +56,6 @@ final class TlsHandlers implements AutoCloseable {
 
     @Override
     public void close() {
-        if (watched != null) {
-            watched.close();
-        }
+        setup.close();
     }
 }

@@ -2,7 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.internal.SafeText;
 import io.jangada.transport.address.SocketPath;
-import io.jangada.transport.tls.PeerCredentials;
+import io.jangada.transport.tls.TlsSetup;
 import io.jangada.transport.wire.GreetingAnswer;
 import io.jangada.transport.wire.MalformedFrameException;
 import io.jangada.transport.wire.MembersAnswer;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** One request to the peer port of a node whose ids are unknown, and its answer. */
 record BlockingExchange(InetSocketAddress node, int timeoutMillis) {
     /** Returns the bytes after the accepting answer. Without credentials, uses plain text. */
-    byte[] run(byte[] request, @Nullable PeerTls tls, @Nullable PeerCredentials credentials) throws IOException {
+    byte[] run(byte[] request, @Nullable PeerTls tls, @Nullable TlsSetup credentials) throws IOException {
         if (tls != null && credentials != null) {
             try (Socket socket = connect()) {
                 return exchange(encrypt(socket, credentials, tls), request);
@@ -59,14 +59,10 @@ record BlockingExchange(InetSocketAddress node, int timeoutMillis) {
         }
     }
 
-    private Socket encrypt(Socket plain, PeerCredentials credentials, PeerTls tls) throws IOException {
-        SSLSocket socket = (SSLSocket) credentials
-                .dialing()
-                .getSocketFactory()
-                .createSocket(plain, SocketPath.hostOf(node), node.getPort(), true);
-        socket.setEnabledProtocols(new String[] {"TLSv1.3"});
+    private Socket encrypt(Socket plain, TlsSetup credentials, PeerTls tls) throws IOException {
+        SSLSocket socket = credentials.connect(plain, SocketPath.hostOf(node), node.getPort(), false);
         socket.startHandshake();
-        if (credentials.areVerified()) {
+        if (credentials.isMutual()) {
             X509Certificate certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
             String problem = PeerCertificates.problemOfHost(certificate, SocketPath.hostOf(node));
             problem = problem == null ? tls.problemOf(certificate) : problem;

@@ -2,7 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.Membership;
-import io.jangada.transport.tls.PeerCredentials;
+import io.jangada.transport.tls.TlsSetup;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.MalformedFrameException;
 import io.jangada.transport.wire.MembersAnswer;
@@ -29,7 +29,7 @@ public record MemberLookup(ClusterId cluster, Membership membership) {
      */
     public static MemberLookup ask(InetSocketAddress node, String ownAddress, @Nullable PeerTls tls)
             throws IOException {
-        try (PeerCredentials credentials = tls == null ? null : tls.open()) {
+        try (TlsSetup credentials = tls == null ? null : tls.open()) {
             byte[] request = Greeting.lookup(ownAddress).encode();
             MembersAnswer members =
                     MembersAnswer.decode(new BlockingExchange(node, TIMEOUT_MILLIS).run(request, tls, credentials));

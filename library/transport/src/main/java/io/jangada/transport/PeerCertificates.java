@@ -4,7 +4,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.tls.CertificateText;
 import io.jangada.transport.tls.HostNames;
-import io.jangada.transport.tls.PeerCredentials;
+import io.jangada.transport.tls.TlsSetup;
 import io.jangada.transport.tls.Validity;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -30,11 +30,11 @@ final class PeerCertificates {
     private static final int URI = 6;
     private static final List<String> SERVER_PURPOSES = List.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
-    private final PeerCredentials credentials;
+    private final TlsSetup credentials;
     private final PeerTls settings;
     private final MemberDirectory directory;
 
-    PeerCertificates(PeerCredentials credentials, PeerTls settings, MemberDirectory directory) {
+    PeerCertificates(TlsSetup credentials, PeerTls settings, MemberDirectory directory) {
         this.credentials = credentials;
         this.settings = settings;
         this.directory = directory;
@@ -53,7 +53,7 @@ final class PeerCertificates {
                     ? null
                     : "it does not use TLS, but this node requires it; configure TLS on " + nameOf(peer);
         }
-        if (!credentials.areVerified()) {
+        if (!credentials.isMutual()) {
             return null;
         }
         X509Certificate[] chain = chain(handler);
@@ -88,7 +88,7 @@ final class PeerCertificates {
     @Nullable
     String problemOfMember(Channel channel, NodeId peer, String host) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
-        if (handler == null || !credentials.areVerified()) {
+        if (handler == null || !credentials.isMutual()) {
             return null;
         }
         String revoked = revoked(channel);

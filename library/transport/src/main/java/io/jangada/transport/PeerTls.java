@@ -2,10 +2,8 @@ package io.jangada.transport;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.transport.tls.ContextCredentials;
-import io.jangada.transport.tls.FileCredentials;
-import io.jangada.transport.tls.PeerCredentials;
 import io.jangada.transport.tls.TlsFiles;
+import io.jangada.transport.tls.TlsSetup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -51,10 +49,9 @@ public final class PeerTls {
     private final NameRules nameRules;
 
     /** The credentials of the latest transport that uses these settings. */
-    private final AtomicReference<@Nullable PeerCredentials> latest;
+    private final AtomicReference<@Nullable TlsSetup> latest;
 
-    private PeerTls(
-            Source source, boolean plainText, NameRules nameRules, AtomicReference<@Nullable PeerCredentials> latest) {
+    private PeerTls(Source source, boolean plainText, NameRules nameRules, AtomicReference<@Nullable TlsSetup> latest) {
         this.source = source;
         this.plainText = plainText;
         this.nameRules = nameRules;
@@ -174,7 +171,7 @@ public final class PeerTls {
      * started, and if the certificate does not come from a file.
      */
     public Optional<Instant> earliestExpiry() {
-        PeerCredentials credentials = latest.get();
+        TlsSetup credentials = latest.get();
         return credentials == null ? Optional.empty() : credentials.expiry();
     }
 
@@ -201,14 +198,14 @@ public final class PeerTls {
      *
      * @throws IOException if a file cannot be used. The message contains its path, the reason and what to do
      */
-    PeerCredentials open() throws IOException {
+    TlsSetup open() throws IOException {
         TlsFiles files = source.files();
         SSLContext context = source.context();
-        PeerCredentials opened;
+        TlsSetup opened;
         if (files != null) {
-            opened = FileCredentials.open(files, source.client());
+            opened = TlsSetup.ofFiles("connections between nodes", files, source.client());
         } else {
-            opened = context == null ? ContextCredentials.unverified() : new ContextCredentials(context, true);
+            opened = context == null ? TlsSetup.unverified() : TlsSetup.ofContext(context, true);
         }
         latest.set(opened);
         return opened;

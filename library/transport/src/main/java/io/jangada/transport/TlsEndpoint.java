@@ -1,13 +1,12 @@
 package io.jangada.transport;
 
 import io.jangada.transport.tls.GuardedSslHandler;
-import io.jangada.transport.tls.PeerCredentials;
+import io.jangada.transport.tls.TlsSetup;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -15,13 +14,12 @@ import javax.net.ssl.SSLEngine;
  * handshakes, so that many new connections do not delay the messages of the others.
  */
 final class TlsEndpoint implements AutoCloseable {
-    private static final String[] PROTOCOLS = {"TLSv1.3"};
 
     /** The time for the last bytes of a connection that is being closed. */
     private static final long CLOSE_MILLIS = 1_000;
 
     private final PeerTls settings;
-    private final PeerCredentials credentials;
+    private final TlsSetup credentials;
     private final PeerCertificates certificates;
     private final int handshakeTimeoutMillis;
     private final ThreadPoolExecutor executor;
@@ -69,23 +67,15 @@ final class TlsEndpoint implements AutoCloseable {
 
     /** Returns the handler of a connection that this node opens. */
     SslHandler dialing() {
-        return handler(credentials.dialing(), true);
+        return handler(credentials.clientEngine(null));
     }
 
     /** Returns the handler of a connection that another node has opened. */
     SslHandler listening() {
-        return handler(credentials.listening(), false);
+        return handler(credentials.uncheckedServerEngine());
     }
 
-    private SslHandler handler(SSLContext context, boolean dialing) {
-        // Without host and port, the engine resumes no earlier session, so that each handshake verifies the
-        // certificate.
-        SSLEngine engine = context.createSSLEngine();
-        engine.setUseClientMode(dialing);
-        engine.setEnabledProtocols(PROTOCOLS);
-        if (!dialing) {
-            engine.setNeedClientAuth(credentials.areVerified());
-        }
+    private SslHandler handler(SSLEngine engine) {
         SslHandler handler = new GuardedSslHandler(engine, executor);
         handler.setHandshakeTimeoutMillis(handshakeTimeoutMillis);
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_MILLIS);

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * read while it is being written. If they cannot be used, or would replace valid certificates by ones that are not
  * valid at this time, the previous credentials stay, and the reason is logged. Thread-safe.
  */
-public final class WatchedCredentials implements AutoCloseable {
+final class WatchedCredentials implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedCredentials.class);
     private static final Duration INTERVAL = Duration.ofMillis(500);
     private static final Duration WARNING_TIME = Duration.ofDays(30);
@@ -64,7 +64,7 @@ public final class WatchedCredentials implements AutoCloseable {
      * @param use the connections that use them, for log lines, such as "peers"
      * @throws IOException if a file cannot be used. The message contains its path, the reason and what to do
      */
-    public static WatchedCredentials open(String use, TlsFiles files) throws IOException {
+    static WatchedCredentials open(String use, TlsFiles files) throws IOException {
         WatchedCredentials opened = open(use, files, Instant::now);
         long millis = INTERVAL.toMillis();
         opened.timer.scheduleWithFixedDelay(opened::check, millis, millis, TimeUnit.MILLISECONDS);
@@ -77,12 +77,12 @@ public final class WatchedCredentials implements AutoCloseable {
     }
 
     /** Returns the credentials for the next connection. */
-    public TlsCredentials current() {
+    TlsCredentials current() {
         return current;
     }
 
     /** Adds an action that runs after each change of the credentials. It must be fast. */
-    public void onChange(Runnable action) {
+    void onChange(Runnable action) {
         listeners.add(action);
     }
 

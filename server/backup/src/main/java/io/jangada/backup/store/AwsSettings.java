@@ -1,16 +1,10 @@
 package io.jangada.backup.store;
 
+import io.jangada.transport.tls.TlsCredentials;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.Map;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
@@ -55,22 +49,11 @@ final class AwsSettings {
         if (file.isEmpty()) {
             return null;
         }
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            KeyStore all = KeyStore.getInstance(KeyStore.getDefaultType());
-            all.load(null, null);
-            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                all.setCertificateEntry("authority" + all.size(), each);
-            }
-            if (all.size() == 0) {
-                throw new CertificateException();
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(all);
-            return trust::getTrustManagers;
-        } catch (IOException | GeneralSecurityException e) {
-            throw new ArchiveException("cannot use " + file + " (AWS_CA_BUNDLE, or ca_bundle in the profile): it "
-                    + (e instanceof IOException ? "is missing or unreadable" : "is not a list of certificates")
-                    + ". Name a PEM file with the certificate authority of the store");
+        try {
+            TrustManager trust = TlsCredentials.trustOf(Path.of(file));
+            return () -> new TrustManager[] {trust};
+        } catch (IOException e) {
+            throw new ArchiveException("cannot use AWS_CA_BUNDLE, or ca_bundle in the profile: " + e.getMessage());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.server.auth;
 
 import io.jangada.server.rpc.IncomingCall;
+import io.jangada.transport.tls.CertificateName;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.AsciiString;
 import java.net.InetSocketAddress;

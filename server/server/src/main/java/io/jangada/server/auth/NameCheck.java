@@ -1,6 +1,7 @@
 package io.jangada.server.auth;
 
 import io.jangada.server.config.AllowedNames;
+import io.jangada.transport.tls.CertificateName;
 import io.jangada.transport.tls.CertificateText;
 import io.jangada.transport.tls.HostNames;
 import java.security.cert.CertificateParsingException;

@@ -8,7 +8,7 @@ import io.jangada.transport.tls.GuardedSslHandler;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFailure;
 import io.jangada.transport.tls.TlsFiles;
-import io.jangada.transport.tls.WatchedCredentials;
+import io.jangada.transport.tls.TlsSetup;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.KeyedCertificate;
 import io.netty.buffer.ByteBuf;
@@ -25,7 +25,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -52,24 +51,17 @@ public final class ClientTls implements AutoCloseable {
     private static final long HANDSHAKE_BYTES = 32 << 10;
 
     private final TlsSettings settings;
-    private final Supplier<TlsCredentials> credentials;
-    private final @Nullable WatchedCredentials files;
+    private final TlsSetup setup;
     private final Function<X509Certificate, @Nullable String> check;
     private final List<String> supportedSuites;
 
-    private ClientTls(
-            TlsSettings settings,
-            Supplier<TlsCredentials> credentials,
-            @Nullable WatchedCredentials files,
-            Function<X509Certificate, @Nullable String> check) {
+    private ClientTls(TlsSettings settings, TlsSetup setup, Function<X509Certificate, @Nullable String> check) {
         this.check = check;
         this.supportedSuites = settings.cipherSuites().isEmpty()
                 ? List.of()
-                : List.of(
-                        credentials.get().context().getSupportedSSLParameters().getCipherSuites());
+                : List.of(setup.clientSockets().getSupportedCipherSuites());
         this.settings = settings;
-        this.credentials = credentials;
-        this.files = files;
+        this.setup = setup;
     }
 
     /**
@@ -82,15 +74,17 @@ public final class ClientTls implements AutoCloseable {
     public static ClientTls open(
             TlsSettings settings, List<HttpUrl> urls, Function<X509Certificate, @Nullable String> check) {
         try {
-            if (settings.certificates() == null || settings.key() == null) {
-                TlsCredentials own = selfSigned(urls);
-                return new ClientTls(settings, () -> own, null, check).withKnownCipherSuites();
-            }
-            WatchedCredentials files = WatchedCredentials.open(
-                    "clients",
-                    new TlsFiles(
-                            settings.certificates(), settings.key(), settings.authorities(), settings.revocations()));
-            return new ClientTls(settings, files::current, files, check).withKnownCipherSuites();
+            TlsSetup setup = settings.certificates() == null || settings.key() == null
+                    ? TlsSetup.of(selfSigned(urls), settings.authorities() != null)
+                    : TlsSetup.ofFiles(
+                            "clients",
+                            new TlsFiles(
+                                    settings.certificates(),
+                                    settings.key(),
+                                    settings.authorities(),
+                                    settings.revocations()),
+                            null);
+            return new ClientTls(settings, setup, check).withKnownCipherSuites();
         } catch (IOException | GeneralSecurityException e) {
             throw new StartException("cannot use TLS for clients: " + e.getMessage(), e);
         }
@@ -123,17 +117,12 @@ public final class ClientTls implements AutoCloseable {
 
     /** Returns when the certificate of the server expires. */
     public Instant expiry() {
-        return credentials.get().earliestExpiry();
+        return setup.expiry().orElseThrow();
     }
 
     /** Lets a new connection begin with TLS. */
     public void addTo(ChannelPipeline pipeline, ClientBudget budget) {
-        TlsCredentials current = credentials.get();
-        SSLEngine engine = current.trustManager()
-                .map(authorities -> current.context(new CheckedTrust(authorities, check)))
-                .orElseGet(current::context)
-                .createSSLEngine();
-        engine.setUseClientMode(false);
+        SSLEngine engine = setup.serverEngine(authorities -> new CheckedTrust(authorities, check));
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setApplicationProtocols(PROTOCOLS);
         parameters.setProtocols(settings.versions().toArray(String[]::new));
@@ -145,7 +134,6 @@ public final class ClientTls implements AutoCloseable {
                     .distinct()
                     .toArray(String[]::new));
         }
-        parameters.setNeedClientAuth(settings.authorities() != null);
         engine.setSSLParameters(parameters);
         SslHandler handler = new ChargedHandler(engine, budget);
         pipeline.addLast(handler);
@@ -204,8 +192,6 @@ public final class ClientTls implements AutoCloseable {
 
     @Override
     public void close() {
-        if (files != null) {
-            files.close();
-        }
+        setup.close();
     }
 }

@@ -145,6 +145,18 @@ class ClientTlsTest {
     }
 
     @Test
+    void anAutomaticCertificateDoesNotDisableTheCheckOfClients() throws Exception {
+        Path trusted = write("ca.crt", authority.certificatePem());
+        TlsSettings settings =
+                new TlsSettings(null, null, trusted, null, true, true, List.of(), List.of("TLSv1.3"), AllowedNames.ANY);
+        ClientListeners urls = ClientListeners.of(List.of(new HttpUrl(true, "127.0.0.1", 0)));
+        try (ClientPort port = ClientPort.open(member.backend(), urls, settings, null)) {
+            ServerTrust anonymous = ServerTrust.unverified(null);
+            assertThatThrownBy(() -> count(port, anonymous)).isInstanceOf(StatusRuntimeException.class);
+        }
+    }
+
+    @Test
     void grpcClientsVerifyTheServer() throws Exception {
         try (ClientPort port = open(false)) {
             assertThat(count(port, ServerTrust.of(folder.resolve("ca.crt"), null)))

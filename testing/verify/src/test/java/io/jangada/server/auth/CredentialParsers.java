@@ -1,5 +1,6 @@
 package io.jangada.server.auth;
 
+import io.jangada.transport.tls.CertificateName;
 import java.security.cert.X509Certificate;
 
 /** Gives the fuzz tests access to the parser of user names in certificates. */

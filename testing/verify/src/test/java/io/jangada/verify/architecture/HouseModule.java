@@ -54,7 +54,7 @@ enum HouseModule {
             case API -> EnumSet.of(CORE);
             case NODE, STORAGE, TRANSPORT, SESSION, MICROMETER -> EnumSet.of(CORE, API);
             case KV -> EnumSet.of(CORE, API, STORAGE);
-            case BACKUP -> EnumSet.of(CORE, API, STORAGE, KV);
+            case BACKUP -> EnumSet.of(CORE, API, STORAGE, TRANSPORT, KV);
             case BUNDLE -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION);
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
             case ADMIN -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);

@@ -111,7 +111,7 @@ final class RcloneTest {
         serve("--cert=tls.crt", "--key=tls.key");
 
         assertThat(listWith("")).contains("Set AWS_CA_BUNDLE");
-        assertThat(listWith("tls.key")).contains("tls.key", "not a list of certificates");
+        assertThat(listWith("tls.key")).contains("tls.key", "contains no certificate");
         assertThat(listWith("tls.crt")).contains("there are no backups");
     }
 

@@ -1,4 +1,4 @@
-package io.jangada.server.auth;
+package io.jangada.transport.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,5 +77,20 @@ class CertificateNameTest {
             })
     void theLastCommonNameIsTheUser(String subject, @Nullable String user) {
         assertThat(CertificateName.inSubject(new X500Principal(subject))).isEqualTo(user);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "O=x,CN=root | root",
+                "C=BR+CN=root | root",
+                "O=x | ''",
+                "CN=guest,CN=root | ''",
+                "CN=guest+CN=root | ''",
+                "C=BR+CN=guest,CN=root | ''"
+            })
+    void anAdministratorHasExactlyOneCommonName(String subject, String name) {
+        assertThat(CertificateName.onlyIn(new X500Principal(subject))).isEqualTo(name);
     }
 }
