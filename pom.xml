@@ -80,7 +80,7 @@
     <aws.version>2.59.7</aws.version>
     <jagged.version>1.0.0</jagged.version>
     <zstd.version>1.5.7-28</zstd.version>
-    <rocksdb.version>10.10.1</rocksdb.version>
+    <rocksdb.version>10.10.1.1</rocksdb.version>
     <snakeyaml.version>2.10</snakeyaml.version>
     <spring-security.version>7.1.3</spring-security.version>
     <slf4j.version>2.0.17</slf4j.version>
