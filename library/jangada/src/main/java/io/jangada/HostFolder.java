@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.MemoryDisk;
@@ -8,11 +9,9 @@ import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * The data of a host: the catalog in {@code host}, the shared log in {@code log}, and a folder for the snapshots and
@@ -56,11 +55,7 @@ sealed interface HostFolder {
         @Override
         public void delete(GroupId group) throws IOException {
             if (Files.exists(of(group))) {
-                try (Stream<Path> files = Files.walk(of(group))) {
-                    for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                        Files.delete(file);
-                    }
-                }
+                FolderTree.delete(of(group));
                 RealDisk.open(path.resolve("groups")).sync();
             }
         }

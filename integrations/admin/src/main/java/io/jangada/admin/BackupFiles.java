@@ -3,21 +3,19 @@ package io.jangada.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.FirstIdentity;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.PortableSnapshot;
-import io.jangada.storage.disk.RealDisk;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 
 /** Verifies and stores exported snapshots on the side of the caller. */
@@ -61,11 +59,9 @@ final class BackupFiles {
                 backup.transferTo(out);
             }
             verify(part);
-            try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
+            DurableFiles.syncFile(part);
             Files.move(part, file);
-            RealDisk.syncFolder(requireNonNull(file.toAbsolutePath().getParent()));
+            DurableFiles.syncFolder(requireNonNull(file.toAbsolutePath().getParent()));
         } catch (IOException e) {
             boolean unused = part.toFile().delete();
             throw failure("Cannot download the backup to " + file, e);

@@ -1,6 +1,8 @@
 package io.jangada.rocksdb;
 
 import io.jangada.api.DamagedStateException;
+import io.jangada.api.internal.FolderTree;
+import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -81,15 +83,11 @@ final class RocksFileCheck {
 
     /** The database and the checkpoint have one link each. A snapshot with a third one keeps its earlier checksums. */
     private static boolean isInSnapshot(Path table) {
-        try {
-            return Files.getAttribute(table, "unix:nlink") instanceof Integer links && links > 2;
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return false;
-        }
+        return PrivateFiles.links(table) > 2;
     }
 
     private static Set<String> tablesIn(Path files) throws IOException {
-        return RocksFolders.list(files).stream()
+        return FolderTree.list(files).stream()
                 .map(file -> String.valueOf(file.getFileName()))
                 .filter(name -> name.endsWith(".sst"))
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -3,6 +3,8 @@ package io.jangada.rocksdb;
 import io.jangada.api.Queryable;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.DurableFiles;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.LogPosition;
 import io.jangada.session.DurableStateMachine;
@@ -53,7 +55,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
         this.memory = memory;
         this.logic = logic;
         this.afterClose = afterClose;
-        List<Path> content = RocksFolders.list(folder);
+        List<Path> content = FolderTree.list(folder);
         for (Path each : content) {
             String name = String.valueOf(each.getFileName());
             generation = Math.max(generation, name.matches("\\d{1,18}") ? Long.parseLong(name) : 0);
@@ -61,7 +63,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
         for (Path each : content) {
             // A crash can leave a snapshot, an incomplete restore, or the database that a restore has replaced.
             if (!each.equals(database()) && String.valueOf(each.getFileName()).matches("\\d+|.*\\.tmp")) {
-                RocksFolders.delete(each);
+                FolderTree.delete(each);
             }
         }
         RocksGeneration opened = RocksGeneration.open(database(), options, memory);
@@ -162,7 +164,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
     @Override
     public synchronized Optional<StateSnapshot> snapshot() {
         Linked snapshot =
-                new Linked(folder.resolve("snapshot-" + UUID.randomUUID() + RocksFolders.TEMPORARY), data().files);
+                new Linked(folder.resolve("snapshot-" + UUID.randomUUID() + RocksStore.TEMPORARY), data().files);
         try {
             data().checkpoint(snapshot.files);
         } catch (IOException e) {
@@ -187,7 +189,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
                 throw failure;
             }
             check.verifyCheckpoint(files);
-            return RocksFolders.list(files).stream()
+            return FolderTree.list(files).stream()
                     .map(file -> StateFile.at(file).withoutDigest())
                     .toList();
         }
@@ -200,11 +202,8 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
 
         @Override
         public void close() {
-            try {
-                RocksFolders.delete(files);
-            } catch (IOException e) {
-                return; // The next start deletes the rest.
-            }
+            // The next start deletes the rest.
+            FolderTree.deleteIfPossible(files);
         }
     }
 
@@ -228,12 +227,15 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
     private synchronized void replace(List<StateFile> files, Step filling, LogPosition at, Map<String, byte[]> sessions)
             throws IOException {
         RocksGeneration old = data();
-        Path staged = folder.resolve("restore" + RocksFolders.TEMPORARY);
+        Path staged = folder.resolve("restore" + RocksStore.TEMPORARY);
         try {
-            RocksFolders.delete(staged);
+            FolderTree.delete(staged);
             PrivateFiles.createFolder(staged);
             for (StateFile file : files) {
-                RocksFolders.place(file, staged);
+                // RocksDB never modifies a table.
+                PrivateFiles.linkOrCopy(
+                        file, staged.resolve(file.name()), file.name().endsWith(".sst"));
+                DurableFiles.syncFile(staged.resolve(file.name()));
             }
             if (!files.isEmpty()) {
                 RocksFileCheck.verifyReceived(staged);
@@ -245,15 +247,15 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
             }
             RealDisk.syncFolder(staged);
             generation++;
-            RocksFolders.rename(staged, database());
+            DurableFiles.rename(staged, database());
         } finally {
-            RocksFolders.delete(staged);
+            FolderTree.delete(staged);
         }
         current = null;
         old.close();
         current = RocksGeneration.open(database(), options, memory);
         position = at;
-        RocksFolders.delete(old.folder);
+        FolderTree.deleteIfPossible(old.folder);
     }
 
     /** Waits for a call in progress, and closes the database. Changes after the last commit are discarded. */

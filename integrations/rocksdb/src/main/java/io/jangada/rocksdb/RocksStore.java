@@ -7,17 +7,18 @@ import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateMachineFactory;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.FolderLock;
+import io.jangada.api.internal.FolderTree;
+import io.jangada.api.internal.NativeCode;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,12 +47,15 @@ import org.rocksdb.WriteBufferManager;
  * <p>Put the folder on the file system of the node's folder, so that snapshots can link its files. Thread-safe.
  */
 public final class RocksStore implements AutoCloseable {
+    /** The end of the name of a folder that is incomplete or about to be deleted. */
+    static final String TEMPORARY = ".tmp";
+
     private static final long DEFAULT_BYTES = 256L << 20;
     private static final long LEAST_BYTES = 8L << 20;
     private static final String LOCK = "STORE-LOCK";
 
     private final Path folder;
-    private final FileChannel lock;
+    private final FolderLock lock;
     private final LRUCache cache;
     private final WriteBufferManager memoryTables;
     private final BloomFilter filter = new BloomFilter(10);
@@ -63,7 +67,7 @@ public final class RocksStore implements AutoCloseable {
 
     private boolean closed;
 
-    private RocksStore(Path folder, FileChannel lock, long memoryBytes) {
+    private RocksStore(Path folder, FolderLock lock, long memoryBytes) {
         this.folder = folder;
         this.lock = lock;
         cache = new LRUCache(memoryBytes);
@@ -108,14 +112,15 @@ public final class RocksStore implements AutoCloseable {
                     "memoryBytes is " + memoryBytes + "; it must be at least " + LEAST_BYTES);
         }
         Path home = folder.toAbsolutePath();
-        FileChannel lock = lock(home);
+        FolderLock lock = lock(home);
         try {
-            for (Path each : RocksFolders.list(home)) {
-                if (each.toString().endsWith(RocksFolders.TEMPORARY)) {
-                    RocksFolders.delete(each);
+            for (Path each : FolderTree.list(home)) {
+                if (each.toString().endsWith(TEMPORARY)) {
+                    FolderTree.delete(each);
                 }
             }
-            loadLibrary(home);
+            NativeCode.load("RocksDB", copy -> NativeLibraryLoader.getInstance().loadLibrary(copy.toString()), home);
+            RocksDB.loadLibrary();
             return new RocksStore(home, lock, memoryBytes);
         } catch (Throwable e) {
             lock.close();
@@ -123,40 +128,21 @@ public final class RocksStore implements AutoCloseable {
         }
     }
 
-    private static FileChannel lock(Path folder) throws IOException {
-        FileChannel lock;
+    private static FolderLock lock(Path folder) throws IOException {
         try {
-            List<Path> content = RocksFolders.list(PrivateFiles.createFolders(folder));
+            List<Path> content = FolderTree.list(PrivateFiles.createFolders(folder));
             if (!content.contains(folder.resolve(LOCK))
                     && !List.of(folder.resolve("lost+found")).containsAll(content)) {
                 throw new IOException("it contains other files. Use an empty folder");
             }
-            lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            return FolderLock.take(folder.resolve(LOCK));
+        } catch (FolderLock.HeldException e) {
+            throw new IOException(
+                    "Cannot use " + folder + " for RocksDB: it is in use. Give each host its own folder", e);
         } catch (IOException e) {
             throw new IOException(
                     FileErrors.explained("Cannot use " + folder + " for RocksDB: " + e.getMessage(), e), e);
         }
-        try {
-            if (lock.tryLock() != null) {
-                return lock;
-            }
-        } catch (OverlappingFileLockException e) {
-            // This process has the lock.
-        }
-        lock.close();
-        throw new IOException("Cannot use " + folder + " for RocksDB: it is in use. Give each host its own folder");
-    }
-
-    /** RocksDB itself would leave a copy of its library among the temporary files whenever the process is killed. */
-    private static synchronized void loadLibrary(Path home) throws IOException {
-        Path copy = PrivateFiles.createFolder(home.resolve("library" + RocksFolders.TEMPORARY));
-        try {
-            NativeLibraryLoader.getInstance().loadLibrary(copy.toString());
-            RocksFolders.delete(copy);
-        } catch (IOException | UnsatisfiedLinkError e) {
-            // The folder is mounted noexec, or the system cannot delete a loaded library. The next start deletes it.
-        }
-        RocksDB.loadLibrary();
     }
 
     /**
@@ -237,11 +223,11 @@ public final class RocksStore implements AutoCloseable {
         public void delete(GroupId group) throws IOException {
             claim(group);
             try {
-                Path deleted = folder.resolve(group + RocksFolders.TEMPORARY);
-                RocksFolders.delete(deleted);
+                Path deleted = folder.resolve(group + TEMPORARY);
+                FolderTree.delete(deleted);
                 if (Files.exists(folder.resolve(group.toString()))) {
-                    RocksFolders.rename(folder.resolve(group.toString()), deleted);
-                    RocksFolders.delete(deleted);
+                    DurableFiles.rename(folder.resolve(group.toString()), deleted);
+                    FolderTree.delete(deleted);
                 }
             } finally {
                 release(group);

@@ -12,6 +12,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -175,7 +176,7 @@ final class RocksDamageTest {
                 damageAfterBackup(node, "delete " + database);
             }
             assertThatThrownBy(() -> one.group(GROUP).start()).hasMessageContaining("delete " + database);
-            RocksFolders.delete(database);
+            FolderTree.delete(database);
             RaftNode<?> node = one.group(GROUP).start();
             assertThat(node.propose(value(), MINUTE).join()).isEqualTo("12");
             assertThat(node.takeSnapshot().join().inFiles()).isTrue();

@@ -10,6 +10,7 @@ import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.testkit.conformance.ConformanceSuite;
@@ -109,7 +110,7 @@ final class RocksStateMachineTest {
                         .isEqualTo("42");
                 assertThat(host.remove(GROUP)).isTrue();
             }
-            assertThat(RocksFolders.list(folder.resolve("state"))).hasSize(1);
+            assertThat(FolderTree.list(folder.resolve("state"))).hasSize(1);
         }
     }
 
@@ -144,7 +145,7 @@ final class RocksStateMachineTest {
                         .containsEntry("n", "" + index)
                         .containsKey("k" + index);
                 assertThat(machine.storedSessions()).containsOnlyKeys("s-" + index);
-                assertThat(RocksFolders.list(folder.resolve("1"))).hasSize(1);
+                assertThat(FolderTree.list(folder.resolve("1"))).hasSize(1);
             }
         }
     }
@@ -159,7 +160,7 @@ final class RocksStateMachineTest {
             }
             int unwritten = 0;
             for (int group = 1; group <= 40; group++) {
-                List<Path> files = RocksFolders.list(folder.resolve(new GroupId(group) + "/0"));
+                List<Path> files = FolderTree.list(folder.resolve(new GroupId(group) + "/0"));
                 unwritten += files.stream().anyMatch(file -> file.toString().endsWith(".sst")) ? 0 : 1;
             }
             assertThat(unwritten).isBetween(1, 16);

@@ -19,13 +19,24 @@ public final class FileErrors {
 
     /** By the texts of the system, which native libraries pass on too. */
     private static final Map<String, String> REMEDIES = Map.of(
-            "No space left on device", FULL,
-            "Disk quota exceeded", FULL,
-            "Read-only file system", "Mount it for writing; under systemd, add the folder to ReadWritePaths",
-            "Too many open files", "Raise the limit of open files (ulimit -n, or LimitNOFILE under systemd)",
-            "Not a directory", NO_FOLDER,
-            "Is a directory", "Name a file instead of the folder",
-            "Input/output error", "Check the disk and the log of the kernel");
+            "No space left on device",
+            FULL,
+            "Disk quota exceeded",
+            FULL,
+            "not enough space on the disk",
+            FULL,
+            "being used by another process",
+            "Close that program, or exclude the folder from virus scans",
+            "Read-only file system",
+            "Mount it for writing; under systemd, add the folder to ReadWritePaths",
+            "Too many open files",
+            "Raise the limit of open files (ulimit -n, or LimitNOFILE under systemd)",
+            "Not a directory",
+            NO_FOLDER,
+            "Is a directory",
+            "Name a file instead of the folder",
+            "Input/output error",
+            "Check the disk and the log of the kernel");
 
     private FileErrors() {}
 
@@ -77,11 +88,12 @@ public final class FileErrors {
 
     /** Names the file, or else the innermost folder of its path that this user can see. */
     private static String denied(String file) {
-        String user = System.getProperty("user.name");
+        String user = user();
         try {
-            Path seen = Path.of(file).toAbsolutePath();
-            while (!Files.exists(seen) && seen.getParent() != null) {
-                seen = seen.getParent();
+            Path seen = nearestExisting(Path.of(file));
+            if (DurableFiles.WINDOWS) {
+                return "Windows denies the user " + user + " the access to " + seen
+                        + ". Close the programs that use it, remove its read-only attribute, or grant the access (icacls)";
             }
             String owner = Files.getOwner(seen).getName();
             return "The user " + user + " lacks the permission for " + seen
@@ -91,6 +103,24 @@ public final class FileErrors {
                                     + " or give this user the permission (chown, chmod)");
         } catch (IOException | InvalidPathException | UnsupportedOperationException e) {
             return "The user " + user + " lacks the permission. Change the owner or the permissions (chown, chmod)";
+        }
+    }
+
+    static Path nearestExisting(Path path) {
+        Path seen = path.toAbsolutePath();
+        while (!Files.exists(seen) && seen.getParent() != null) {
+            seen = seen.getParent();
+        }
+        return seen;
+    }
+
+    /** Returns the name of the user of this process, or the number of a user without a name, as in a container. */
+    public static String user() {
+        String name = System.getProperty("user.name");
+        try {
+            return name.equals("?") ? Files.getOwner(Path.of("/proc/self")).getName() : name;
+        } catch (IOException e) {
+            return "USER_ID";
         }
     }
 }

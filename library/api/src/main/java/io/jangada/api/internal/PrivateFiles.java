@@ -1,6 +1,8 @@
 package io.jangada.api.internal;
 
+import io.jangada.api.StateFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -67,6 +69,36 @@ public final class PrivateFiles {
     public static void write(Path file, byte[] content) throws IOException {
         try (OutputStream out = replace(file)) {
             out.write(content);
+        }
+    }
+
+    /** Copies a file of a state. If it is immutable and the file system allows it, creates a hard link instead. */
+    public static void linkOrCopy(StateFile file, Path target, boolean immutable) throws IOException {
+        Path source = file.path().orElse(null);
+        if (source == null || !immutable || !tryLink(target, source)) {
+            try (InputStream in = file.open();
+                    OutputStream out = replace(target)) {
+                in.transferTo(out);
+            }
+        }
+    }
+
+    /** Creates a hard link. Returns false after any failure, usually because the file systems differ. */
+    public static boolean tryLink(Path link, Path existing) {
+        try {
+            Files.createLink(link, existing);
+            return true;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    /** Returns the number of hard links to a file; 0 if it is unknown, as on Windows. */
+    public static int links(Path file) {
+        try {
+            return unixAttribute(file, "nlink");
+        } catch (IOException e) {
+            return 0;
         }
     }
 

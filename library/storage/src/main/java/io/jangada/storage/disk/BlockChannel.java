@@ -1,5 +1,6 @@
 package io.jangada.storage.disk;
 
+import io.jangada.api.internal.UninterruptibleChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.OpenOption;

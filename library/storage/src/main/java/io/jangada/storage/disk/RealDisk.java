@@ -1,17 +1,18 @@
 package io.jangada.storage.disk;
 
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.FolderLock;
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.api.internal.UninterruptibleChannel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -20,9 +21,6 @@ import java.util.stream.Stream;
  * have mode 700 and new files mode 600, if the file system has POSIX permissions.
  */
 public final class RealDisk implements Disk {
-    static final boolean WINDOWS =
-            System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
-
     private final Path folder;
 
     /** The folder of the log's segments; {@link #folder} unless {@link SegmentFolder} has moved them. */
@@ -133,12 +131,7 @@ public final class RealDisk implements Disk {
      */
     @Override
     public boolean link(Path source, String name) {
-        try {
-            Files.createLink(located(name), source);
-            return true;
-        } catch (IOException | UnsupportedOperationException e) {
-            return false;
-        }
+        return PrivateFiles.tryLink(located(name), source);
     }
 
     @Override
@@ -153,11 +146,7 @@ public final class RealDisk implements Disk {
 
     @Override
     public boolean isShared(String name) {
-        try {
-            return Files.getAttribute(located(name), "unix:nlink") instanceof Integer links && links > 1;
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return false;
-        }
+        return PrivateFiles.links(located(name)) > 1;
     }
 
     @Override
@@ -193,26 +182,18 @@ public final class RealDisk implements Disk {
 
     /** Makes the names in an existing folder durable. */
     public static void syncFolder(Path folder) throws IOException {
-        if (WINDOWS) {
-            return; // Windows cannot open a folder, and its file system keeps the order of name changes.
-        }
-        // An interrupt would fail the sync of a FileChannel.
-        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        } catch (IOException e) {
-            throw failure("sync folder", folder, e);
-        }
+        DurableFiles.syncFolder(folder);
     }
 
     @Override
     public Closeable lock(String name) throws IOException {
-        Closeable own = FolderLock.take(located(name));
+        Closeable own = lock(located(name), false);
         if (!isSplit()) {
             return own;
         }
         // A copy of this folder names the same segments.
         try {
-            Closeable other = FolderLock.take(segments.resolve(name));
+            Closeable other = lock(segments.resolve(name), false);
             return () -> {
                 try (own) {
                     other.close();
@@ -224,9 +205,19 @@ public final class RealDisk implements Disk {
         }
     }
 
+    static Closeable lock(Path file, boolean shared) throws IOException {
+        try {
+            return shared ? FolderLock.takeShared(file) : FolderLock.takeWithPid(file);
+        } catch (FolderLock.HeldException e) {
+            throw new DiskLockedException(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw failure("lock", file, e);
+        }
+    }
+
     @Override
     public Closeable lockUnchanged(String name) throws IOException {
-        return FolderLock.takeUnchanged(located(name));
+        return lock(located(name), true);
     }
 
     /** {@inheritDoc} Does not use the table of mounts, because some containers cannot read it. */

@@ -1,13 +1,12 @@
 package io.jangada.storage.disk;
 
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -46,7 +45,7 @@ public final class SegmentFolder {
         if (parent == null && RealDisk.namesIn(own).stream().noneMatch(SegmentFolder::isRecord)) {
             return own;
         }
-        Closeable lock = FolderLock.take(own.resolve(LOCK));
+        Closeable lock = RealDisk.lock(own.resolve(LOCK), false);
         try (lock) {
             if (parent != null) {
                 followMoved(own, parent);
@@ -122,7 +121,7 @@ public final class SegmentFolder {
 
     private static void move(Path own, Path source, Path target) throws IOException {
         // A running node with a copy of the node's folder would lose its segments.
-        Closeable lock = source.equals(own) ? () -> {} : FolderLock.take(source.resolve(LOCK));
+        Closeable lock = source.equals(own) ? () -> {} : RealDisk.lock(source.resolve(LOCK), false);
         try (lock) {
             write(own, PREVIOUS, source);
             write(own, NEXT, target);
@@ -140,7 +139,7 @@ public final class SegmentFolder {
     private static void copy(Path source, Path target) throws IOException {
         for (String name : RealDisk.namesIn(source)) {
             if (contains(name) && name.endsWith(".log")) {
-                sync(Files.copy(source.resolve(name), target.resolve(name)));
+                DurableFiles.syncFile(Files.copy(source.resolve(name), target.resolve(name)));
             }
         }
         RealDisk.syncFolder(target);
@@ -149,10 +148,10 @@ public final class SegmentFolder {
     private static void switchTo(Path own, Path target) throws IOException {
         if (target.equals(own)) {
             Files.delete(own.resolve(CURRENT));
+            RealDisk.syncFolder(own);
         } else {
-            Files.move(own.resolve(NEXT), own.resolve(CURRENT), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(own.resolve(NEXT), own.resolve(CURRENT));
         }
-        RealDisk.syncFolder(own);
     }
 
     /** Deletes the segments that a move has copied or has begun to copy, but not the current ones. */
@@ -184,7 +183,7 @@ public final class SegmentFolder {
     private static void write(Path own, String record, Path path) throws IOException {
         String text = (path.equals(own) ? "." : path.toString()) + "\n";
         PrivateFiles.write(own.resolve(record), text.getBytes(StandardCharsets.UTF_8));
-        sync(own.resolve(record));
+        DurableFiles.syncFile(own.resolve(record));
         RealDisk.syncFolder(own);
     }
 
@@ -194,11 +193,5 @@ public final class SegmentFolder {
         return text.length() > 1 && text.endsWith("\n") && text.indexOf(0) < 0
                 ? record.resolveSibling(text.substring(0, text.length() - 1))
                 : null;
-    }
-
-    private static void sync(Path file) throws IOException {
-        try (UninterruptibleChannel channel = UninterruptibleChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
     }
 }

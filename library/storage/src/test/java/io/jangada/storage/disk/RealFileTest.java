@@ -3,6 +3,7 @@ package io.jangada.storage.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.internal.UninterruptibleChannel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

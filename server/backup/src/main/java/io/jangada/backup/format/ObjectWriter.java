@@ -2,14 +2,13 @@ package io.jangada.backup.format;
 
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.github.luben.zstd.util.Native;
-import io.jangada.api.internal.SafeText;
+import io.jangada.api.internal.NativeCode;
 import io.jangada.backup.store.ArchiveException;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.util.List;
 
 /** Writes the content of objects: a header and the data, compressed and perhaps encrypted. */
 public final class ObjectWriter {
@@ -21,20 +20,13 @@ public final class ObjectWriter {
 
     private ObjectWriter() {}
 
-    /** Loads the native library from a copy in this folder, or else in the folder for temporary files. */
+    /** Loads the native library, if possible from a copy in this folder. */
     public static void loadCompression(Path folder) throws ArchiveException {
-        String problem = "";
-        for (Path place : List.of(folder, Path.of(System.getProperty("java.io.tmpdir")))) {
-            try {
-                Native.load(place.toFile());
-                return;
-            } catch (LinkageError e) {
-                problem = String.valueOf(e.getMessage());
-            }
+        try {
+            NativeCode.load("Zstandard", copy -> Native.load(copy.toFile()), folder);
+        } catch (IOException e) {
+            throw new ArchiveException(String.valueOf(e.getMessage()), e);
         }
-        throw new ArchiveException("cannot load the library of Zstandard: " + SafeText.escape(problem, 300)
-                + ". Set JANGADA_JAVA_OPTS=-Djava.io.tmpdir=FOLDER to a folder that this user may write to and that"
-                + " is not mounted noexec");
     }
 
     /** Writes the header, and returns the stream for the data. Closing it ends the object. */

@@ -1,5 +1,6 @@
 package io.jangada.backup.read;
 
+import io.jangada.api.internal.FolderTree;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ArchivedChange;
@@ -7,7 +8,6 @@ import io.jangada.backup.format.DamagedObjectException;
 import io.jangada.backup.format.ObjectWriter;
 import io.jangada.backup.format.RecordedHashes;
 import io.jangada.backup.store.ArchiveException;
-import io.jangada.backup.store.FolderTree;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.StoreHashes;

@@ -1,5 +1,6 @@
 package io.jangada.backup.store;
 
+import io.jangada.api.internal.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -50,7 +51,10 @@ public final class ArchiveUrl {
             throw new IllegalArgumentException(
                     "it must name a folder of this machine, as in file:/var/backups/jangada");
         }
-        return Path.of(path).toAbsolutePath().normalize();
+        // A URL has slashes before the drive, as in file:///C:/backups.
+        return Path.of(DurableFiles.WINDOWS ? path.replaceFirst("^/+(?=[A-Za-z]:)", "") : path)
+                .toAbsolutePath()
+                .normalize();
     }
 
     /** Returns the folder; null for a bucket. */

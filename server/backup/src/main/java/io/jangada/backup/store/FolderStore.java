@@ -93,16 +93,13 @@ record FolderStore(Path root, DiskRoom room) implements ObjectStore {
 
     /** A link fails atomically if the name exists. Some network file systems have no links. */
     private static boolean rename(Path part, Path target) throws IOException {
-        try {
-            Files.createLink(target, part);
-            return true;
-        } catch (FileSystemException | UnsupportedOperationException e) {
+        if (!PrivateFiles.tryLink(target, part)) {
             if (Files.exists(target)) {
                 return false;
             }
             Files.move(part, target);
-            return true;
         }
+        return true;
     }
 
     @Override

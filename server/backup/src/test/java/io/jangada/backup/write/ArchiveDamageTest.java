@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.read.ArchiveCheck;
 import io.jangada.backup.read.RestoreGoal;
-import io.jangada.backup.store.FolderTree;
 import io.jangada.backup.write.ArchiveRig.RigMember;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;

@@ -3,12 +3,12 @@ package io.jangada.backup.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.store.ArchiveUrl;
-import io.jangada.backup.store.FolderTree;
 import io.jangada.kv.model.Bytes;
 import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;

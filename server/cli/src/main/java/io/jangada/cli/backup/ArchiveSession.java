@@ -1,13 +1,12 @@
 package io.jangada.cli.backup;
 
 import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.store.ArchiveException;
-import io.jangada.backup.store.FolderTree;
 import io.jangada.cli.client.ClientException;
 import io.jangada.kv.engine.EngineException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
@@ -55,7 +54,7 @@ public final class ArchiveSession {
         for (int attempt = 0; attempt < 3 && Files.exists(folder); attempt++) {
             try {
                 FolderTree.delete(folder);
-            } catch (IOException | UncheckedIOException e) {
+            } catch (IOException e) {
                 System.err.println("jangada: cannot delete " + folder + " yet");
             }
         }

@@ -1,15 +1,15 @@
 package io.jangada.cli.certs;
 
-import io.jangada.api.internal.PrivateFiles;
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.CertificateProfile.Use;
 import io.jangada.transport.x509.KeyedCertificate;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -86,15 +86,8 @@ public final class CertificateFolder {
     }
 
     private Path write(String name, KeyedCertificate created) throws IOException {
-        writeSecret(path(name, KEY), created.keyPem());
+        DurableFiles.replace(path(name, KEY), created.keyPem().getBytes(StandardCharsets.UTF_8));
         return Files.writeString(path(name, CERTIFICATE), created.certificatePem());
-    }
-
-    /** Writes a file that only its owner can read. */
-    private void writeSecret(Path path, String text) throws IOException {
-        Path part = Files.createTempFile(folder, "new", KEY, PrivateFiles.fileAttributes(path));
-        Files.writeString(part, text);
-        Files.move(part, path, StandardCopyOption.REPLACE_EXISTING);
     }
 
     private Path path(String name, String suffix) {

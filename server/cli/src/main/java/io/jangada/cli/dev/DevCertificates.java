@@ -1,5 +1,6 @@
 package io.jangada.cli.dev;
 
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.cli.certs.CertificateFolder;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.StartException;
@@ -42,7 +43,7 @@ final class DevCertificates {
                 created.createMember(name, HOSTS, VALIDITY);
             }
             created.createClient(CLIENT, List.of(), VALIDITY);
-            Files.move(part, folder);
+            DurableFiles.rename(part, folder);
         } catch (IOException e) {
             throw new StartException(
                     "Cannot create the certificates in " + folder + ": " + e

@@ -1,16 +1,13 @@
 package io.jangada.cli.dev;
 
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.server.config.StartException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The folder of a local cluster. A marker file identifies it. A folder with other files and without the marker is never
@@ -71,26 +68,10 @@ final class DevFolder {
 
     /** Deletes everything but the marker, so that an interrupted deletion can be repeated. */
     private void deleteContent() throws IOException {
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                if (!file.equals(folder.resolve(MARKER))) {
-                    Files.delete(file);
-                }
-                return FileVisitResult.CONTINUE;
+        for (Path content : FolderTree.list(folder)) {
+            if (!content.endsWith(MARKER)) {
+                FolderTree.delete(content);
             }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
-                    throws IOException {
-                if (failure != null) {
-                    throw failure;
-                }
-                if (!directory.equals(folder)) {
-                    Files.delete(directory);
-                }
-                return FileVisitResult.CONTINUE;
-            }
-        });
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.cli.dev;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.server.command.ProcessEvent;
 import io.jangada.server.config.EnvironmentSource;
@@ -14,7 +15,6 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -150,7 +150,7 @@ final class NodeProcess {
 
     private static void rotate(Path log) throws IOException {
         if (Files.exists(log) && Files.size(log) > MAX_LOG_BYTES) {
-            Files.move(log, log.resolveSibling("node.log.old"), StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.rename(log, log.resolveSibling("node.log.old"));
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.jangada.cli.pod;
 
 import io.jangada.api.ClusterId;
-import io.jangada.backup.store.FolderTree;
+import io.jangada.api.internal.DurableFiles;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -20,7 +21,6 @@ import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -122,11 +122,10 @@ public record PodFolder(
         Identity identity = source.restore(staging, config);
         for (Path content : data(staging)) {
             if (!content.endsWith(IDENTITY)) {
-                Files.move(content, folder.resolve(staging.relativize(content)), StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.rename(content, folder.resolve(staging.relativize(content)));
             }
         }
-        RealDisk.open(staging).sync();
-        RealDisk.open(folder).sync();
+        DurableFiles.syncFolder(staging);
         new IdentityFile(folder).write(identity);
         FolderTree.delete(staging);
     }

@@ -106,10 +106,10 @@ final class RocksCapture implements Engine.Capture {
         Path target = gathered.resolve(name);
         if (StoreFolder.isImmutable(name)) {
             // A link alone can be from a copy of the folder.
-            if (!owner.verifiedFiles.contains(name) || !StoreFolder.isShared(source)) {
+            if (!owner.verifiedFiles.contains(name) || PrivateFiles.links(source) <= 1) {
                 newFiles.add(name);
             }
-            StoreFolder.link(StateFile.at(source), target);
+            PrivateFiles.linkOrCopy(StateFile.at(source), target, true);
         } else if (name.startsWith(MANIFEST)) {
             newFiles.add(name);
             // RocksDB appends to this file meanwhile. Only the beginning describes the captured tables.

@@ -97,7 +97,7 @@ final class RocksDatabase implements AutoCloseable {
         String text = String.valueOf(e.getMessage());
         Status status = e.getStatus();
         Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
-        if (text.contains(folder.resolve("LOCK").toString())) {
+        if (text.contains(folder + "/LOCK")) {
             return "the key-value store in " + folder
                     + " is in use by another process or by this one. Stop that node, or choose another folder (" + text
                     + ")";

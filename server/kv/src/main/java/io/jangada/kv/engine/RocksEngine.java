@@ -1,10 +1,13 @@
 package io.jangada.kv.engine;
 
 import io.jangada.api.StateFile;
+import io.jangada.api.internal.NativeCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -35,7 +38,16 @@ public final class RocksEngine implements Engine {
 
     /** Loads the native library early. If that fails, {@link #open} tries again and reports the reason. */
     public static void preload() {
-        RocksLibrary.preload();
+        try {
+            loadLibrary();
+        } catch (IOException e) {
+            // The folder of the store may allow it.
+        }
+    }
+
+    private static void loadLibrary(Path... preferred) throws IOException {
+        NativeCode.load("RocksDB", copy -> NativeLibraryLoader.getInstance().loadLibrary(copy.toString()), preferred);
+        RocksDB.loadLibrary();
     }
 
     /** Opens the store in this folder and creates the folder if necessary. */
@@ -46,7 +58,7 @@ public final class RocksEngine implements Engine {
         if (damage != null) {
             throw new DamagedStoreException(RocksDatabase.damaged(home.database(newest), damage), null);
         }
-        RocksLibrary.load(home);
+        loadLibrary(folder);
         RocksEngine engine = new RocksEngine(home, newest);
         try {
             home.removeAllBut(engine.number);

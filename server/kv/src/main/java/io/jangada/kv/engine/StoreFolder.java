@@ -1,20 +1,15 @@
 package io.jangada.kv.engine;
 
 import io.jangada.api.StateFile;
+import io.jangada.api.internal.DurableFiles;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +34,8 @@ record StoreFolder(Path folder) {
     /** The folder in which the files of a snapshot are collected. A start ignores it. */
     private static final String CAPTURED = "captured";
 
-    /** The prefix of the folder from which the library of RocksDB is loaded. The folder exists only during loading. */
-    static final String LIBRARY = "library-";
+    /** The prefix of the folder from which the library of RocksDB is loaded. */
+    private static final String LIBRARY = "library-";
 
     private static final String TABLE = ".sst";
 
@@ -109,8 +104,7 @@ record StoreFolder(Path folder) {
 
     /** Gives the finished database this number, durably. The next start uses it. */
     void adopt(long number) throws IOException {
-        Files.move(database(UNFINISHED), database(number), StandardCopyOption.ATOMIC_MOVE);
-        RealDisk.syncFolder(folder);
+        DurableFiles.rename(database(UNFINISHED), database(number));
     }
 
     /** Records for the next start that this database is damaged. */
@@ -118,7 +112,7 @@ record StoreFolder(Path folder) {
         Path mark = folder.resolve(DAMAGED);
         PrivateFiles.write(
                 mark, (database(number).getFileName() + "\n" + reason + "\n").getBytes(StandardCharsets.UTF_8));
-        syncFile(mark);
+        DurableFiles.syncFile(mark);
         RealDisk.syncFolder(folder);
     }
 
@@ -156,21 +150,20 @@ record StoreFolder(Path folder) {
         for (int copy = 2; Files.exists(aside); copy++) {
             aside = folder.resolve(DAMAGED + "-" + database.getFileName() + "-" + copy);
         }
-        Files.move(database, aside, StandardCopyOption.ATOMIC_MOVE);
-        RealDisk.syncFolder(folder);
+        DurableFiles.rename(database, aside);
         return aside;
     }
 
     /** Removes the remains of a crash or a restore. */
     void removeAllBut(long number) throws IOException {
         removeUnfinished();
-        remove(captureFolder());
+        FolderTree.delete(captureFolder());
         for (Path found : named(LIBRARY + ".*")) {
-            remove(found);
+            FolderTree.deleteIfPossible(found);
         }
         for (Path found : databases()) {
             if (!found.equals(database(number))) {
-                remove(found);
+                FolderTree.delete(found);
             }
         }
     }
@@ -181,7 +174,7 @@ record StoreFolder(Path folder) {
 
     /** Creates an empty folder for the files of a snapshot. */
     Path emptyCapture() throws IOException {
-        remove(captureFolder());
+        FolderTree.delete(captureFolder());
         return PrivateFiles.createFolder(captureFolder());
     }
 
@@ -189,7 +182,7 @@ record StoreFolder(Path folder) {
      * Removes the files of a snapshot. If that fails, the next snapshot or start removes them or reports the reason.
      */
     void removeCaptureIfPossible() {
-        removeIfPossible(captureFolder());
+        FolderTree.deleteIfPossible(captureFolder());
     }
 
     /** Creates the unfinished database from these files, durably. */
@@ -197,12 +190,8 @@ record StoreFolder(Path folder) {
         Path target = PrivateFiles.createFolder(database(UNFINISHED));
         for (StateFile file : files) {
             Path copy = target.resolve(file.name());
-            if (isImmutable(file.name())) {
-                link(file, copy);
-            } else {
-                copy(file, copy);
-            }
-            syncFile(copy);
+            PrivateFiles.linkOrCopy(file, copy, isImmutable(file.name()));
+            DurableFiles.syncFile(copy);
         }
         RealDisk.syncFolder(target);
     }
@@ -212,72 +201,12 @@ record StoreFolder(Path folder) {
         return name.endsWith(TABLE) || name.endsWith(BlobFile.SUFFIX);
     }
 
-    /** Creates a hard link to a file that is never modified, or a copy if the file system does not support that. */
-    static void link(StateFile file, Path target) throws IOException {
-        Path source = file.path().orElse(null);
-        if (source != null) {
-            try {
-                Files.createLink(target, source);
-                return;
-            } catch (IOException | UnsupportedOperationException e) {
-                // The target is on another file system, or the file system has no hard links. If copying fails too, it
-                // reports why.
-                Files.deleteIfExists(target);
-            }
-        }
-        copy(file, target);
-    }
-
-    /** Returns whether the file is known to have more than one hard link. */
-    static boolean isShared(Path file) {
-        try {
-            return Files.getAttribute(file, "unix:nlink") instanceof Integer links && links > 1;
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return false;
-        }
-    }
-
-    private static void copy(StateFile file, Path target) throws IOException {
-        try (InputStream in = file.open();
-                OutputStream out = PrivateFiles.replace(target)) {
-            in.transferTo(out);
-        }
-    }
-
-    private static void syncFile(Path path) throws IOException {
-        // An interrupt of the caller would fail the sync of a FileChannel.
-        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-    }
-
     void removeUnfinished() throws IOException {
-        remove(database(UNFINISHED));
+        FolderTree.delete(database(UNFINISHED));
     }
 
     /** Removes a database that is no longer used. If that fails, the next start removes it or reports the reason. */
     void removeIfPossible(long number) {
-        removeIfPossible(database(number));
-    }
-
-    static void removeIfPossible(Path tree) {
-        try {
-            remove(tree);
-        } catch (IOException e) {
-            // The remaining files only take space.
-            return;
-        }
-    }
-
-    private static void remove(Path tree) throws IOException {
-        List<Path> files;
-        try (Stream<Path> found = Files.walk(tree)) {
-            files = found.sorted(Comparator.reverseOrder()).toList();
-        } catch (NoSuchFileException e) {
-            return;
-        }
-        for (Path file : files) {
-            Files.delete(file);
-        }
+        FolderTree.deleteIfPossible(database(number));
     }
 }

@@ -2,7 +2,9 @@ package io.jangada.server.data;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.FolderLock;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.backup.write.FirstUse;
 import io.jangada.kv.StateSummary;
@@ -10,7 +12,6 @@ import io.jangada.server.etcdfile.EtcdExport;
 import io.jangada.server.etcdfile.EtcdImport;
 import io.jangada.server.etcdfile.Progress;
 import io.jangada.server.etcdfile.Scratch;
-import io.jangada.storage.disk.RealDisk;
 import java.io.BufferedInputStream;
 import java.io.FileInputStream;
 import java.io.FilterInputStream;
@@ -23,19 +24,15 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -109,20 +106,20 @@ public final class BackupFile implements RestoreSource {
 
     private <T> T write(boolean overwrite, Writing<T> writing) throws IOException {
         rejectExisting(overwrite);
-        try (FileChannel channel = open()) {
+        FolderLock lock = lock();
+        // The file may remain from an interrupted backup of an old version.
+        PrivateFiles.restrict(part);
+        // Closing the channel releases the lock too, so it stays open until the file is renamed or deleted.
+        try (lock;
+                FileChannel channel = FileChannel.open(
+                        part, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
             try {
-                lock(channel);
-                // The file may remain from an interrupted backup of an old version.
-                PrivateFiles.restrict(part);
                 channel.truncate(0);
                 T result = writing.into(channel);
                 channel.force(true);
                 rejectExisting(overwrite);
-                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-                forceNames();
+                DurableFiles.rename(part, file);
                 return result;
-            } catch (InUseException e) {
-                throw e;
             } catch (IOException e) {
                 deletePart(e);
                 String message = FileErrors.explained(String.valueOf(e.getMessage()), e);
@@ -145,35 +142,17 @@ public final class BackupFile implements RestoreSource {
         }
     }
 
-    private FileChannel open() throws IOException {
+    private FolderLock lock() throws IOException {
         try {
-            return FileChannel.open(
-                    part,
-                    Set.of(
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.READ,
-                            StandardOpenOption.WRITE,
-                            LinkOption.NOFOLLOW_LINKS),
-                    PrivateFiles.fileAttributes(part));
+            return FolderLock.take(part, LinkOption.NOFOLLOW_LINKS);
+        } catch (FolderLock.HeldException e) {
+            throw new IOException(
+                    part + " is being written by another 'jangada snapshot save'. Choose another file name", e);
         } catch (NoSuchFileException e) {
             throw new IOException(
                     "cannot save the backup: the folder " + part.getParent() + " does not exist. Create it first", e);
         } catch (IOException e) {
             throw new IOException(FileErrors.explained("cannot write " + part + ": " + e.getMessage(), e), e);
-        }
-    }
-
-    private void lock(FileChannel channel) throws IOException {
-        @Nullable FileLock lock;
-        try {
-            lock = channel.tryLock();
-        } catch (OverlappingFileLockException e) {
-            lock = null;
-        }
-        // If the file has been renamed, another process has finished its backup.
-        if (lock == null || !Files.exists(part)) {
-            throw new InUseException(
-                    part + " is being written by another 'jangada snapshot save'. Choose another file name");
         }
     }
 
@@ -204,10 +183,6 @@ public final class BackupFile implements RestoreSource {
 
     private Path folder() {
         return requireNonNull(part.getParent());
-    }
-
-    private void forceNames() throws IOException {
-        RealDisk.open(folder()).sync();
     }
 
     private void deletePart(Throwable because) {
@@ -357,14 +332,5 @@ public final class BackupFile implements RestoreSource {
             }
         };
         return new BufferedInputStream(counted, BUFFER_BYTES);
-    }
-
-    /** Thrown if another process writes the file. */
-    private static final class InUseException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        InUseException(String message) {
-            super(message);
-        }
     }
 }

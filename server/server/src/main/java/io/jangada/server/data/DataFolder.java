@@ -1,13 +1,13 @@
 package io.jangada.server.data;
 
+import io.jangada.api.internal.DurableFiles;
+import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.FolderLock;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.DirectoryStream;
@@ -15,15 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The data folder of one server. {@code MEMBER} contains its identity, {@code raft} the log and the snapshots,
@@ -42,39 +39,28 @@ final class DataFolder implements AutoCloseable {
             "LOCK|MEMBER(\\.tmp)?|RAISING|RESTORED|raft|kv|backup-buffer|restoring\\.tmp";
 
     private final Path path;
-    private final FileChannel lockFile;
+    private final FolderLock lockFile;
 
-    private DataFolder(Path path, FileChannel lockFile) {
+    private DataFolder(Path path, FolderLock lockFile) {
         this.path = path;
         this.lockFile = lockFile;
     }
 
     static DataFolder open(Path path) {
         requireNoOtherProduct(path);
-        FileChannel channel = null;
         try {
             PrivateFiles.createFolders(path);
             requireAccess(path);
-            Path lockFile = path.resolve("LOCK");
-            channel = FileChannel.open(
-                    lockFile,
-                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-                    PrivateFiles.fileAttributes(lockFile));
-            FileLock lock = channel.tryLock();
-            if (lock != null) {
-                // The log reports if its files stay readable.
-                PrivateFiles.restrictFolder(path, name -> name.matches(OWN_NAMES));
-                return new DataFolder(path, channel);
-            }
-            channel.close();
-        } catch (OverlappingFileLockException e) {
-            closeQuietly(channel, e);
+            FolderLock lock = FolderLock.take(path.resolve("LOCK"));
+            // The log reports if its files stay readable.
+            PrivateFiles.restrictFolder(path, name -> name.matches(OWN_NAMES));
+            return new DataFolder(path, lock);
+        } catch (FolderLock.HeldException e) {
+            throw new StartException("the data folder " + path
+                    + " (--data-dir) is in use by another server. Stop that server, or choose another folder");
         } catch (IOException e) {
-            closeQuietly(channel, e);
             throw new StartException("cannot use the data folder " + path + " (--data-dir): " + e, e);
         }
-        throw new StartException("the data folder " + path
-                + " (--data-dir) is in use by another server. Stop that server, or choose another folder");
     }
 
     /** A file that this user cannot see would count as missing, and its data as lost. */
@@ -88,12 +74,15 @@ final class DataFolder implements AutoCloseable {
         } catch (NoSuchFileException e) {
             return; // Another server uses the folder, which its lock shows.
         } catch (AccessDeniedException e) {
-            String user = System.getProperty("user.name");
+            if (DurableFiles.WINDOWS) {
+                throw e;
+            }
+            String user = FileErrors.user();
             Path file = Path.of(e.getFile());
             throw new StartException("cannot use the data folder " + folder + " (--data-dir): the user " + user
                     + " lacks the permission for " + file + ", which belongs to "
                     + Files.getOwner(file).getName()
-                    + ". Start as that user, or run as root: chown -R " + user + ": " + folder.toAbsolutePath()
+                    + ". Start as that user, or run as root: chown -R " + user + " " + folder.toAbsolutePath()
                     + " && chmod -R u+rwX " + folder.toAbsolutePath());
         }
     }
@@ -152,16 +141,6 @@ final class DataFolder implements AutoCloseable {
                         + content + "), which this server cannot read. It was not changed. Choose another folder");
             }
         });
-    }
-
-    private static void closeQuietly(@Nullable FileChannel channel, Exception cause) {
-        if (channel != null) {
-            try {
-                channel.close();
-            } catch (IOException e) {
-                cause.addSuppressed(e);
-            }
-        }
     }
 
     Path path() {

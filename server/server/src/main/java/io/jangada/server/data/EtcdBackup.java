@@ -1,6 +1,7 @@
 package io.jangada.server.data;
 
 import io.jangada.api.ClusterId;
+import io.jangada.api.internal.FolderLock;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.StateSummary;
 import io.jangada.server.etcdfile.EtcdImport;
@@ -11,11 +12,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.function.BiConsumer;
 
 /** Presents a backup or database of etcd as a backup of Jangada. */
@@ -67,14 +66,11 @@ final class EtcdBackup {
         }
         try (DirectoryStream<Path> segments = Files.newDirectoryStream(log, "*.wal")) {
             for (Path segment : segments) {
-                try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.READ);
-                        FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
-                    if (lock == null) {
-                        throw new IOException(file + " is in use by a running etcd. Stop it, or use a file from"
-                                + " 'etcdctl snapshot save'");
-                    }
-                }
+                FolderLock.takeShared(segment).close();
             }
+        } catch (FolderLock.HeldException e) {
+            throw new IOException(
+                    file + " is in use by a running etcd. Stop it, or use a file from 'etcdctl snapshot save'", e);
         }
     }
 

@@ -1,22 +1,16 @@
 package io.jangada.server.data;
 
-import static java.util.Objects.requireNonNull;
-
 import io.jangada.api.ClusterId;
-import io.jangada.api.internal.PrivateFiles;
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -132,17 +126,6 @@ public final class IdentityFile {
                 + "\nmembership=" + membership + "\n" + NEW_BACKUP_DEFAULT + "\n";
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         String lastLine = CHECKSUM + checksum(content, content.length) + "\n";
-        Path staged = file.resolveSibling(FILE + ".tmp");
-        PrivateFiles.write(staged, (text + lastLine).getBytes(StandardCharsets.UTF_8));
-        syncFile(staged);
-        Files.move(staged, file, StandardCopyOption.ATOMIC_MOVE);
-        RealDisk.open(requireNonNull(file.toAbsolutePath().getParent())).sync();
-    }
-
-    private static void syncFile(Path path) throws IOException {
-        // An interrupt of the program that embeds the server would fail the sync of a FileChannel.
-        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
+        DurableFiles.replace(file, (text + lastLine).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,18 +1,17 @@
 package io.jangada.server.data;
 
+import io.jangada.api.internal.DurableFiles;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
-import io.jangada.backup.store.FolderTree;
 import io.jangada.core.model.LogBase;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.NodeFolder;
-import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -142,8 +141,8 @@ public final class Restoration {
             identity[0] = self;
             write(log, self, header, bump.applyTo(content));
         });
-        force(staging);
-        Files.move(log, folder.log(), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.syncFolder(staging);
+        DurableFiles.rename(log, folder.log());
         Files.delete(staging);
         if (bump.isNone()) {
             new RestoreMark(folder.path()).write();
@@ -153,10 +152,11 @@ public final class Restoration {
         new IdentityFile(folder.path()).write(self);
         Path parent = folder.path().toAbsolutePath().getParent();
         if (parent != null) {
-            force(parent);
+            DurableFiles.syncFolder(parent);
         }
         String rootOnly = "the folder belongs to root. If the server runs as another user, such as the package's, run:"
-                + " chown -R jangada: " + folder.path().toAbsolutePath();
+                + " chown -R jangada: " + folder.path().toAbsolutePath()
+                + " (for the container image: 10001 in place of jangada:)";
         return new Restored(self, info, folder.belongsToRoot() ? List.of(rootOnly) : List.of());
     }
 
@@ -200,9 +200,5 @@ public final class Restoration {
                 empty = empty.getParent()) {
             Files.delete(empty);
         }
-    }
-
-    private static void force(Path folder) throws IOException {
-        RealDisk.open(folder).sync();
     }
 }

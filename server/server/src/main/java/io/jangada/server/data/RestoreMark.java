@@ -21,7 +21,7 @@ record RestoreMark(Path folder) {
 
     /** Creates the file durably, with the current time. */
     void write() throws IOException {
-        Files.deleteIfExists(file());
+
         PrivateFiles.write(file(), new byte[0]);
         RealDisk.open(folder).sync();
     }

@@ -1,12 +1,12 @@
 package io.jangada.server.observe;
 
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.server.config.LogRotation;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +73,8 @@ final class LogBackups {
                         OutputStream gzip = new GZIPOutputStream(out)) {
                     Files.copy(plain, gzip);
                 }
-                Files.move(partial, compressed, StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.syncFile(partial);
+                DurableFiles.rename(partial, compressed);
                 Files.delete(plain);
             }
         }

@@ -1,17 +1,16 @@
 package io.jangada.testkit.conformance;
 
+import io.jangada.api.internal.FolderTree;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
 
 /** The folders, threads and open parts of one run of a check. Closing it releases them in reverse order. */
 final class CheckScope implements Closeable {
@@ -31,13 +30,7 @@ final class CheckScope implements Closeable {
 
     Path newFolder() throws IOException {
         Path folder = Files.createTempDirectory("jangada-conformance");
-        resources.push(() -> {
-            try (Stream<Path> paths = Files.walk(folder)) {
-                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
-        });
+        resources.push(() -> FolderTree.delete(folder));
         return folder;
     }
 

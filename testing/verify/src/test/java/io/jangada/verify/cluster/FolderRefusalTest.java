@@ -102,12 +102,13 @@ final class FolderRefusalTest {
         }
     }
 
-    /** Java can load the RocksDB library neither from the store nor from the folder for temporary files. */
+    /** Java can load the RocksDB library from none of its folders. */
     @Test
     void aFolderOnANoexecDisk() {
         try (Mount mount = Mount.withoutPrograms(data)) {
             List<String> command = new ArrayList<>(serverCommand("n1"));
             command.add(1, "-Djava.io.tmpdir=" + mount.folder());
+            command.add(1, "-Duser.home=" + mount.folder());
             assertThat(refusal(command))
                     .contains(data.resolve("kv").toString(), "not mounted noexec", "ROCKSDB_SHAREDLIB_DIR");
         }

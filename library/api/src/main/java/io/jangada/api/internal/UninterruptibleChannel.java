@@ -1,6 +1,5 @@
-package io.jangada.storage.disk;
+package io.jangada.api.internal;
 
-import io.jangada.api.internal.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * again is not safe, because the interrupt may have hidden a failed sync. An {@link AsynchronousFileChannel} is not
  * interruptible, and with an executor that uses the calling thread, it makes the same system calls.
  */
-final class UninterruptibleChannel implements Closeable {
+public final class UninterruptibleChannel implements Closeable {
     /** Null on Windows, where the operating system transfers the data and an executor only reports the end. */
-    private static final @Nullable ExecutorService TRANSFERS = RealDisk.WINDOWS ? null : new CallingThread();
+    private static final @Nullable ExecutorService TRANSFERS = DurableFiles.WINDOWS ? null : new CallingThread();
 
     private final AsynchronousFileChannel channel;
 
@@ -35,22 +34,22 @@ final class UninterruptibleChannel implements Closeable {
         this.channel = channel;
     }
 
-    static UninterruptibleChannel open(Path path, OpenOption... options) throws IOException {
+    public static UninterruptibleChannel open(Path path, OpenOption... options) throws IOException {
         return new UninterruptibleChannel(AsynchronousFileChannel.open(
                 path, Set.copyOf(Arrays.asList(options)), TRANSFERS, PrivateFiles.fileAttributes(path)));
     }
 
-    long size() throws IOException {
+    public long size() throws IOException {
         return channel.size();
     }
 
     /** Returns the number of bytes that were read, or -1 at the end of the file. */
-    int read(ByteBuffer target, long position) throws IOException {
+    public int read(ByteBuffer target, long position) throws IOException {
         return await(channel.read(target, position));
     }
 
     /** Returns the number of bytes that were written. */
-    int write(ByteBuffer source, long position) throws IOException {
+    public int write(ByteBuffer source, long position) throws IOException {
         return await(channel.write(source, position));
     }
 
@@ -73,18 +72,21 @@ final class UninterruptibleChannel implements Closeable {
         }
     }
 
-    void force(boolean metadata) throws IOException {
+    public void force(boolean metadata) throws IOException {
         channel.force(metadata);
     }
 
-    void truncate(long size) throws IOException {
+    public void truncate(long size) throws IOException {
         channel.truncate(size);
     }
 
-    /** Locks the whole file until this channel is closed. Returns null if another process holds a lock. */
+    /**
+     * Locks the file until this channel is closed. Returns null if another process holds a lock. The locked byte is
+     * after the content, because on Windows and SMB a lock blocks the reads and writes of all other handles.
+     */
     @Nullable
     FileLock tryLock(boolean shared) throws IOException {
-        return channel.tryLock(0, Long.MAX_VALUE, shared);
+        return channel.tryLock(Long.MAX_VALUE - 1, 1, shared);
     }
 
     @Override
