@@ -16,10 +16,11 @@
 
   <properties>
     <!-- Applications choose their own version, from 3.0. -->
-    <spring-boot.version>4.0.10</spring-boot.version>
-    <spring-boot3.version>3.5.7</spring-boot3.version>
-    <spring-integration.version>7.0.8</spring-integration.version>
-    <shedlock.version>7.2.1</shedlock.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-boot3.version>3.5.16</spring-boot3.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
+    <shedlock.version>7.10.1</shedlock.version>
+    <jackson.version>2.22</jackson.version>
   </properties>
 
   <dependencies>
@@ -76,7 +77,7 @@
       <!-- The health classes have these annotations, and the compiler warns without them. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.20</version>
+      <version>${jackson.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

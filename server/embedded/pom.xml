@@ -166,7 +166,6 @@
                 <relocation><pattern>io.perfmark.</pattern><shadedPattern>${private.package}.io.perfmark.</shadedPattern></relocation>
                 <relocation><pattern>io.prometheus.</pattern><shadedPattern>${private.package}.io.prometheus.</shadedPattern></relocation>
                 <relocation><pattern>org.HdrHistogram.</pattern><shadedPattern>${private.package}.org.HdrHistogram.</shadedPattern></relocation>
-                <relocation><pattern>org.LatencyUtils.</pattern><shadedPattern>${private.package}.org.LatencyUtils.</shadedPattern></relocation>
                 <relocation><pattern>org.jctools.</pattern><shadedPattern>${private.package}.org.jctools.</shadedPattern></relocation>
                 <relocation><pattern>org.jose4j.</pattern><shadedPattern>${private.package}.org.jose4j.</shadedPattern></relocation>
                 <relocation><pattern>org.pcollections.</pattern><shadedPattern>${private.package}.org.pcollections.</shadedPattern></relocation>

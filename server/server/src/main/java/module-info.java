@@ -28,7 +28,7 @@ module io.jangada.server {
     requires micrometer.registry.prometheus;
     requires org.jose4j;
     requires org.slf4j;
-    requires org.snakeyaml.engine.v2;
+    requires org.snakeyaml.engine;
     requires spring.security.crypto;
     // Only the server process logs with Logback. A program with an embedded server chooses its own provider.
     requires static ch.qos.logback.classic;
