@@ -93,7 +93,7 @@ public final class FileErrors {
             Path seen = nearestExisting(Path.of(file));
             if (DurableFiles.WINDOWS) {
                 return "Windows denies the user " + user + " the access to " + seen
-                        + ". Close the programs that use it, remove its read-only attribute, or grant the access (icacls)";
+                        + ". Close the programs that use it, remove its read-only attribute, or grant access (icacls)";
             }
             String owner = Files.getOwner(seen).getName();
             return "The user " + user + " lacks the permission for " + seen

@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
  * The lock of a file, which usually stands for its folder. It excludes other processes and other users in this process.
  *
  * <p>On POSIX systems, closing any handle of a locked file releases the lock of the process. So a rejected attempt must
- * not close one. Locking and closing synchronize on a class of the JDK, which all class loaders share.
+ * not close one.
  */
 public final class FolderLock implements Closeable {
     private static final Map<Path, FolderLock> HELD = new ConcurrentHashMap<>();
 
     /** The open handles of attempts that met a lock of another class loader, or one under another name of the file. */
     private static final Map<Path, UninterruptibleChannel> REJECTED = new ConcurrentHashMap<>();
+
+    /** All class loaders share this monitor. It keeps a new lock from being taken while a handle is closed. */
+    private static final Object PROCESS = FileLock.class;
 
     private final Path path;
     private @Nullable UninterruptibleChannel channel;
@@ -100,7 +103,7 @@ public final class FolderLock implements Closeable {
     }
 
     private boolean tryLock(UninterruptibleChannel open, boolean shared) throws IOException {
-        synchronized (FileLock.class) {
+        synchronized (PROCESS) {
             try {
                 return open.tryLock(shared) != null;
             } catch (OverlappingFileLockException e) {
@@ -130,7 +133,7 @@ public final class FolderLock implements Closeable {
     }
 
     private void closeChannel() throws IOException {
-        synchronized (FileLock.class) {
+        synchronized (PROCESS) {
             if (channel != null) {
                 channel.close();
             }
