@@ -20,8 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
@@ -34,6 +33,8 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /** A YAML file with one mapping of settings. Error messages contain the file and the line. */
 public final class YamlFile {
@@ -166,13 +167,11 @@ public final class YamlFile {
         try {
             LoadSettings options =
                     LoadSettings.builder().setLabel(file.toString()).build();
-            checkNestingAndTags(new Parse(options).parseString(text));
+            checkNestingAndTags(() -> new ParserImpl(options, new StreamReader(options, text)));
             List<Node> documents = new ArrayList<>();
-            for (Node document : new Compose(options).composeAllFromString(text)) {
-                if (!isEmpty(document)) {
-                    documents.add(document);
-                }
-            }
+            new Composer(options, new ParserImpl(options, new StreamReader(options, text)))
+                    .forEachRemaining(documents::add);
+            documents.removeIf(YamlFile::isEmpty);
             return documents;
         } catch (MarkedYamlEngineException e) {
             throw new ConfigException(place(e.getProblemMark()) + ": not valid YAML: " + e.getProblem()
