@@ -460,4 +460,18 @@ class SnapshotPartsTest {
                 .isFalse();
         assertThat(sender.content(meta).get("far")).isEqualTo(hex(bytes(1, 5_000)));
     }
+
+    /** Windows cannot replace a file that is open. */
+    @Test
+    void aSnapshotWithAnEqualFileSucceedsWhileTheEarlierOneIsRead() throws IOException {
+        SnapshotMeta first = take(sender, 7, file("a", 1, 5_000));
+        Files.delete(states.resolve("a"));
+        try (HeldFiles held = sender.snapshots.openFiles(first);
+                InputStream reading = held.files().get(0).open()) {
+            SnapshotMeta second = take(sender, 8, file("a", 1, 5_000));
+
+            assertThat(sender.content(second)).containsEntry("a", hex(reading.readAllBytes()));
+            assertThat(sender.files(".tmp")).doesNotContain("part.tmp");
+        }
+    }
 }

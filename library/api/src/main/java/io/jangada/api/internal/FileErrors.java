@@ -92,7 +92,7 @@ public final class FileErrors {
         try {
             Path seen = nearestExisting(Path.of(file));
             if (DurableFiles.WINDOWS) {
-                return "Windows denies the user " + user + " the access to " + seen
+                return "The user " + user + " lacks the permission for " + seen
                         + ". Close the programs that use it, remove its read-only attribute, or grant access (icacls)";
             }
             String owner = Files.getOwner(seen).getName();

@@ -1,5 +1,7 @@
 package io.jangada.api.internal;
 
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the remedies for failed file operations. */
@@ -18,7 +21,18 @@ class FileErrorsTest {
         assertThat(FileErrors.explained("cannot write", denied))
                 .startsWith("cannot write. The user " + System.getProperty("user.name") + " lacks the permission for "
                         + folder + ".")
-                .contains("chmod");
+                .contains(DurableFiles.WINDOWS ? "icacls" : "chmod");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aUserWithoutANameIsNotShownAsAQuestionMark(@TempDir Path folder) throws IOException {
+        String name = System.setProperty("user.name", "?");
+        try {
+            assertThat(FileErrors.user()).isEqualTo(Files.getOwner(folder).getName());
+        } finally {
+            System.setProperty("user.name", name);
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.jangada.storage.snapshot;
 
+import java.nio.file.AccessDeniedException;
 import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateFile;
 import io.jangada.storage.CorruptSnapshotException;
@@ -101,12 +102,24 @@ public final class PartStore {
                     try (DiskFile linked = disk.open(FileNames.PART_STAGED)) {
                         linked.force(true);
                     }
-                    adopt(FileNames.PART_STAGED, part);
-                }
-                return part;
+                    replaceCopy(part);
+}
+return part;
             }
         }
         return null;
+    }
+
+    private void replaceCopy(SnapshotPart part) throws IOException {
+        try {
+            adopt(FileNames.PART_STAGED, part);
+        } catch (IOException e) {
+            // Windows cannot replace a file that is being read. The copy has the same bytes, so it can stay.
+            if (!(e.getCause() instanceof AccessDeniedException)) {
+                throw e;
+            }
+            disk.delete(FileNames.PART_STAGED);
+        }
     }
 
     /** Returns whether the stored file exists, is intact and has the same bytes as the file of the state. */

@@ -1,5 +1,6 @@
 package io.jangada.transport.address;
 
+import io.jangada.api.internal.DurableFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -66,7 +67,8 @@ public record SocketPath(String path) {
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return null;
         }
-        if (((int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & FILE_TYPE_MASK) != SOCKET_TYPE) {
+        // Windows does not show whether a file is a socket.
+if (DurableFiles.WINDOWS || ((int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & FILE_TYPE_MASK) != SOCKET_TYPE) {
             return "a file with this name exists. Remove it";
         }
         if (isListening(file)) {

@@ -1,5 +1,7 @@
 package io.jangada.kv.engine;
 
+import io.jangada.api.internal.DurableFiles;
+import io.jangada.api.internal.FolderTree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -55,7 +57,8 @@ class RocksLibraryTest {
         Path abandoned = Files.createDirectories(folder.resolve("kv").resolve("library-1"));
         Files.writeString(abandoned.resolve("librocksdbjni.so"), "left by a process that was killed while it started");
         openAndHalt(temporary);
-        assertThat(temporary).isEmptyDirectory();
+        // Windows cannot delete the loaded library.
+assertThat(FolderTree.list(temporary)).hasSize(DurableFiles.WINDOWS ? 1 : 0);
         try (Stream<Path> found = Files.list(folder.resolve("kv"))) {
             assertThat(found).containsExactly(folder.resolve("kv").resolve("db-00000001"));
         }

@@ -1,5 +1,8 @@
 package io.jangada.server.command;
 
+import io.netty.channel.epoll.Epoll;
+import org.slf4j.LoggerFactory;
+import io.jangada.api.internal.NativeCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,19 +23,24 @@ public final class LibraryDefaults {
         setIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
-    /** Lets Netty unpack its native code in the data folder, if the temporary folder cannot hold it. */
+    /** Loads the native code of Netty, which Unix sockets and the reports to systemd need. */
     static void placeNativeCode(Path dataFolder) {
-        boolean executable;
         try {
-            Path probe = Files.createTempFile("jangada", null);
-            executable = probe.toFile().setExecutable(true) && Files.isExecutable(probe);
-            Files.delete(probe);
+            // The disk of the data may be full.
+            NativeCode.load("Netty", LibraryDefaults::loadNetty, Path.of(System.getProperty("java.io.tmpdir")), dataFolder);
         } catch (IOException e) {
-            executable = false;
+            LoggerFactory.getLogger(LibraryDefaults.class).warn("{}", e.getMessage());
         }
-        if (!executable) {
-            setIfAbsent("io.netty.native.workdir", dataFolder.toString());
+    }
+
+    private static void loadNetty(Path folder) throws IOException {
+        // Netty makes only one attempt.
+        Path probe = Files.write(folder.resolve("probe"), new byte[1]);
+        if (!probe.toFile().setExecutable(true) || !Files.isExecutable(probe)) {
+            throw new IOException("its files cannot be executed");
         }
+        setIfAbsent("io.netty.native.workdir", folder.toString());
+        boolean unused = Epoll.isAvailable();
     }
 
     private static void setIfAbsent(String property, String value) {

@@ -20,6 +20,6 @@ final class FolderSyncRuleTest {
                         .filter(file -> file.toString().contains("/src/main/"))
                         .filter(file -> SYNC.matcher(SourceTree.read(file)).find())
                         .map(file -> String.valueOf(file.getFileName())))
-                .containsExactly("RealDisk.java");
+                .containsExactly("DurableFiles.java");
     }
 }
