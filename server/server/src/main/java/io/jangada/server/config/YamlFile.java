@@ -165,8 +165,11 @@ public final class YamlFile {
     /** Returns the documents that are not empty. */
     private List<Node> compose(String text) {
         try {
-            LoadSettings options =
-                    LoadSettings.builder().setLabel(file.toString()).build();
+            // This class rejects keys that are not scalars, with their line.
+            LoadSettings options = LoadSettings.builder()
+                    .setAllowNonScalarKeys(true)
+                    .setLabel(file.toString())
+                    .build();
             checkNestingAndTags(() -> new ParserImpl(options, new StreamReader(options, text)));
             List<Node> documents = new ArrayList<>();
             new Composer(options, new ParserImpl(options, new StreamReader(options, text)))
