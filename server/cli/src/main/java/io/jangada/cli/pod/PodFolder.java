@@ -25,7 +25,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -53,7 +52,9 @@ public record PodFolder(
         @Nullable FirstBackup backup) {
     private static final Logger LOG = LoggerFactory.getLogger(PodFolder.class);
     private static final String IDENTITY = ServerConfig.IDENTITY_FILE;
-    private static final Set<String> NO_DATA = Set.of("LOCK", IDENTITY + ".tmp", "lost+found");
+
+    /** A killed start can leave a folder with native code. */
+    private static final String NO_DATA = "LOCK|" + IDENTITY + "\\.tmp|lost\\+found|library-jangada-\\d+";
 
     /** The subfolder for a restore. While it exists without an identity, all data belongs to an unfinished restore. */
     private static final String RESTORING = "pod-restore.tmp";
@@ -151,7 +152,7 @@ public record PodFolder(
 
     private static List<Path> data(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> !NO_DATA.contains(String.valueOf(file.getFileName())))
+            return files.filter(file -> !String.valueOf(file.getFileName()).matches(NO_DATA))
                     .toList();
         }
     }
