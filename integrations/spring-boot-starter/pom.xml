@@ -20,7 +20,7 @@
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-integration.version>7.2.1</spring-integration.version>
     <shedlock.version>7.10.1</shedlock.version>
-    <jackson.version>2.22</jackson.version>
+    <jackson.version>2.23</jackson.version>
   </properties>
 
   <dependencies>
