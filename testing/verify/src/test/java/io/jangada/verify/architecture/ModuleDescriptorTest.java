@@ -62,7 +62,7 @@ final class ModuleDescriptorTest {
                             "io.jangada.transport",
                             "io.jangada.session")),
             requires("io.jangada.kv", "api", "storage"),
-            requires("io.jangada.backup", "kv", "storage"),
+            requires("io.jangada.backup", "kv", "storage", "transport"),
             requires("io.jangada.etcd"),
             Map.entry(
                     "io.jangada.server",
@@ -133,8 +133,17 @@ final class ModuleDescriptorTest {
         for (String name : Set.of("io.jangada.transport", "io.jangada.remote", "io.jangada")) {
             assertThat(requires(name, false))
                     .as("other modules that %s requires", name)
+                    .filteredOn(required -> !isOptionalNaming(name, required))
                     .allMatch(required -> LIBRARY_REQUIRES.contains(required) || required.startsWith("io.netty."));
         }
+    }
+
+    /** The reader of common names needs this module of the JDK, but a node runs without it. */
+    private boolean isOptionalNaming(String module, String required) {
+        return required.equals("java.naming")
+                && descriptor(module).requires().stream()
+                        .anyMatch(each -> each.name().equals(required)
+                                && each.modifiers().contains(ModuleDescriptor.Requires.Modifier.STATIC));
     }
 
     private Set<String> exports(String module) {

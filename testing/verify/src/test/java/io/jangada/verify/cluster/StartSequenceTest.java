@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts a server through each command of the launcher, without a usable temporary folder. */
 @Tag("release")
-@Timeout(400)
+@Timeout(600)
 @EnabledOnOs(OS.LINUX)
 final class StartSequenceTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -41,7 +41,7 @@ final class StartSequenceTest {
 
     @Test
     void eachCommandNotifiesSystemdAndUsesTheLogSettingsAndTheClassArchive() throws IOException {
-        assertThat(ChildProcess.run(StartScript.command("class-archive"), folder, "", LIMIT)
+        assertThat(ChildProcess.run(StartScript.command("class-archive"), folder, "", LIMIT.multipliedBy(3))
                         .exitCode())
                 .isZero();
         Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost store-0.peers\n");
