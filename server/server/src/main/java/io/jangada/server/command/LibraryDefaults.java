@@ -1,5 +1,12 @@
 package io.jangada.server.command;
 
+import io.netty.channel.epoll.Epoll;
+import org.slf4j.LoggerFactory;
+import io.jangada.api.internal.NativeCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
 /**
  * System properties that configure the libraries. They apply to the whole JVM, so only a process that runs nothing but
  * Jangada may set them.
@@ -14,6 +21,26 @@ public final class LibraryDefaults {
         setIfAbsent("io.netty.jfr.enabled", "false");
         // Otherwise, Netty records stack traces for some buffers, and wraps them in other classes.
         setIfAbsent("io.netty.leakDetection.level", "disabled");
+    }
+
+    /** Loads the native code of Netty, which Unix sockets and the reports to systemd need. */
+    static void placeNativeCode(Path dataFolder) {
+        try {
+            // The disk of the data may be full.
+            NativeCode.load("Netty", LibraryDefaults::loadNetty, Path.of(System.getProperty("java.io.tmpdir")), dataFolder);
+        } catch (IOException e) {
+            LoggerFactory.getLogger(LibraryDefaults.class).warn("{}", e.getMessage());
+        }
+    }
+
+    private static void loadNetty(Path folder) throws IOException {
+        // Netty makes only one attempt.
+        Path probe = Files.write(folder.resolve("probe"), new byte[1]);
+        if (!probe.toFile().setExecutable(true) || !Files.isExecutable(probe)) {
+            throw new IOException("its files cannot be executed");
+        }
+        setIfAbsent("io.netty.native.workdir", folder.toString());
+        boolean unused = Epoll.isAvailable();
     }
 
     private static void setIfAbsent(String property, String value) {
