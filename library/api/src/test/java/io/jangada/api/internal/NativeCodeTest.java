@@ -1,15 +1,16 @@
 package io.jangada.api.internal;
 
-import java.util.ArrayList;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class NativeCodeTest {
     @Test
@@ -21,7 +22,10 @@ final class NativeCodeTest {
         };
 
         assertThatThrownBy(() -> NativeCode.load("failing", failing, data.resolve("missing")))
-                .hasMessageContainingAll(data + " (failed to map segment)", System.getProperty("user.home") + " (", "ROCKSDB_SHAREDLIB_DIR");
+                .hasMessageContainingAll(
+                        data + " (failed to map segment)",
+                        System.getProperty("user.home") + " (",
+                        "ROCKSDB_SHAREDLIB_DIR");
         assertThat(tried).hasSizeGreaterThan(1).noneMatch(Files::exists);
     }
 
@@ -31,13 +35,17 @@ final class NativeCodeTest {
         Files.createFile(old.resolve("a.dll"));
         Files.setLastModifiedTime(old, FileTime.fromMillis(1_000));
         Path young = Files.createDirectory(data.resolve("library-jangada-2"));
-        Path foreign = Files.setLastModifiedTime(Files.createFile(data.resolve("library-of-user")), FileTime.fromMillis(1_000));
+        Path foreign = Files.setLastModifiedTime(
+                Files.createFile(data.resolve("library-of-user")), FileTime.fromMillis(1_000));
 
-        NativeCode.load("only in the data folder", folder -> {
-            if (!folder.startsWith(data)) {
-                throw new IOException("noexec");
-            }
-        }, data);
+        NativeCode.load(
+                "only in the data folder",
+                folder -> {
+                    if (!folder.startsWith(data)) {
+                        throw new IOException("noexec");
+                    }
+                },
+                data);
 
         assertThat(FolderTree.list(data)).containsExactly(young, foreign);
     }

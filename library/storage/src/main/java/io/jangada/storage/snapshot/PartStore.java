@@ -1,6 +1,5 @@
 package io.jangada.storage.snapshot;
 
-import java.nio.file.AccessDeniedException;
 import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateFile;
 import io.jangada.storage.CorruptSnapshotException;
@@ -10,6 +9,7 @@ import io.jangada.storage.file.FileNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -103,8 +103,8 @@ public final class PartStore {
                         linked.force(true);
                     }
                     replaceCopy(part);
-}
-return part;
+                }
+                return part;
             }
         }
         return null;

@@ -68,7 +68,9 @@ public record SocketPath(String path) {
             return null;
         }
         // Windows does not show whether a file is a socket.
-if (DurableFiles.WINDOWS || ((int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & FILE_TYPE_MASK) != SOCKET_TYPE) {
+        if (DurableFiles.WINDOWS
+                || ((int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & FILE_TYPE_MASK)
+                        != SOCKET_TYPE) {
             return "a file with this name exists. Remove it";
         }
         if (isListening(file)) {

@@ -1,9 +1,9 @@
 package io.jangada.kv.engine;
 
-import io.jangada.api.internal.DurableFiles;
-import io.jangada.api.internal.FolderTree;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.internal.DurableFiles;
+import io.jangada.api.internal.FolderTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ class RocksLibraryTest {
         Files.writeString(abandoned.resolve("librocksdbjni.so"), "left by a process that was killed while it started");
         openAndHalt(temporary);
         // Windows cannot delete the loaded library.
-assertThat(FolderTree.list(temporary)).hasSize(DurableFiles.WINDOWS ? 1 : 0);
+        assertThat(FolderTree.list(temporary)).hasSize(DurableFiles.WINDOWS ? 1 : 0);
         try (Stream<Path> found = Files.list(folder.resolve("kv"))) {
             assertThat(found).containsExactly(folder.resolve("kv").resolve("db-00000001"));
         }

@@ -1,11 +1,11 @@
 package io.jangada.server.command;
 
-import io.netty.channel.epoll.Epoll;
-import org.slf4j.LoggerFactory;
 import io.jangada.api.internal.NativeCode;
+import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.slf4j.LoggerFactory;
 
 /**
  * System properties that configure the libraries. They apply to the whole JVM, so only a process that runs nothing but
@@ -27,7 +27,8 @@ public final class LibraryDefaults {
     static void placeNativeCode(Path dataFolder) {
         try {
             // The disk of the data may be full.
-            NativeCode.load("Netty", LibraryDefaults::loadNetty, Path.of(System.getProperty("java.io.tmpdir")), dataFolder);
+            NativeCode.load(
+                    "Netty", LibraryDefaults::loadNetty, Path.of(System.getProperty("java.io.tmpdir")), dataFolder);
         } catch (IOException e) {
             LoggerFactory.getLogger(LibraryDefaults.class).warn("{}", e.getMessage());
         }

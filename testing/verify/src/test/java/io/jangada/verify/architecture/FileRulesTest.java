@@ -1,22 +1,23 @@
 package io.jangada.verify.architecture;
 
-import java.util.stream.Collectors;
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.verify.SourceTree;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 import java.util.function.Predicate;
-import io.jangada.verify.SourceTree;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each file operation that differs between platforms has one implementation. Examples use only the public API. */
 final class FileRulesTest {
     private static final Map<Path, String> SOURCES = SourceTree.files(".java").stream()
-            .filter(file -> SourceTree.root().relativize(file).toString().matches("(?!examples|bench.others).*src.main.*"))
+            .filter(file ->
+                    SourceTree.root().relativize(file).toString().matches("(?!examples|bench.others).*src.main.*"))
             .collect(Collectors.toMap(file -> file, SourceTree::read));
 
     /**
