@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class FolderStoreTest {
@@ -59,6 +61,7 @@ final class FolderStoreTest {
     }
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void rootWritesAsTheOwnerOfTheArchive() throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
         Files.setAttribute(folder, "unix:uid", 4711);

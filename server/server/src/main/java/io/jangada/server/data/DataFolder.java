@@ -110,7 +110,7 @@ final class DataFolder implements AutoCloseable {
 
     /** Gives the files that root has created to the owner of the folder, so that its server can still read them. */
     private void keepOwner() throws IOException {
-        if (!System.getProperty("user.name").equals(ROOT) || belongsToRoot()) {
+        if (DurableFiles.WINDOWS || !System.getProperty("user.name").equals(ROOT) || belongsToRoot()) {
             return;
         }
         PosixFileAttributes folder = Files.readAttributes(path, PosixFileAttributes.class);
@@ -135,7 +135,7 @@ final class DataFolder implements AutoCloseable {
         }
         OTHER_PRODUCTS.forEach((content, product) -> {
             // With the --wal-dir of a previous etcd, this server creates that folder itself.
-            boolean own = content.equals("member/wal") && Files.exists(path.resolve(ServerConfig.IDENTITY_FILE));
+            boolean own = content.equals("member/wal") && Files.isRegularFile(path.resolve(ServerConfig.IDENTITY_FILE));
             if (!own && Files.exists(path.resolve(content))) {
                 throw new StartException("the folder " + path + " (--data-dir) contains data of " + product + " ("
                         + content + "), which this server cannot read. It was not changed. Choose another folder");

@@ -194,6 +194,8 @@ public final class Restoration {
         if (!locked) {
             FolderTree.delete(folder.path().resolve(LOCK));
         }
+        // On Windows, a deleted file can stay in its folder until it is closed.
+        folder.close();
         // Each folder is empty now, unless another restore uses it too. Then its deletion fails.
         for (Path empty = folder.path().toAbsolutePath();
                 made != null && empty != null && empty.startsWith(made);

@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -93,6 +95,7 @@ class RestorationTest {
     }
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void rootGivesTheFilesToTheOwnerOfTheFolder() throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
         Path data = Files.createDirectory(folder.resolve("n1"));

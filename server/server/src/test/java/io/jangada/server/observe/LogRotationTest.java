@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,6 +67,7 @@ class LogRotationTest {
     }
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void fullFilesAreCompressedWithoutALostLine() throws IOException, InterruptedException {
         Files.setPosixFilePermissions(Files.createFile(file), PosixFilePermissions.fromString("rw-------"));
         LoggerContext context = new LoggerContext();
