@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
@@ -21,10 +22,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,11 +88,7 @@ record SystemEnvironment(@Nullable Path path, Map<GroupId, Disk> inMemory, Worke
     public void delete(GroupId group) throws IOException {
         inMemory.remove(group);
         if (path != null && Files.exists(of(group))) {
-            try (Stream<Path> files = Files.walk(of(group))) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            FolderTree.delete(of(group));
             RealDisk.open(path.resolve("groups")).sync();
         }
     }
