@@ -134,7 +134,12 @@ public final class HeartbeatRounds {
 
     /** Returns whether any {@link #contact} was reported. */
     public boolean hasContacts() {
-        return heard.values().stream().anyMatch(known -> known.hasContact);
+        for (Heard known : heard.values()) {
+            if (known.hasContact) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the time since a majority was heard. Contacts count, so a lease must not depend on the result. */

@@ -232,12 +232,16 @@ public final class Effects {
     }
 
     private <T extends Reading> List<T> readings(Class<T> kind) {
-        return rare == null || rare.readings.isEmpty()
-                ? List.of()
-                : rare.readings.stream()
-                        .filter(kind::isInstance)
-                        .map(kind::cast)
-                        .toList();
+        if (rare == null || rare.readings.isEmpty()) {
+            return List.of();
+        }
+        List<T> found = new ArrayList<>();
+        for (Reading reading : rare.readings) {
+            if (kind.isInstance(reading)) {
+                found.add(kind.cast(reading));
+            }
+        }
+        return found;
     }
 
     public List<Appended> appended() {
