@@ -42,6 +42,8 @@ make_archive() {
     cd "$work"
     # Only the optimizing compiler causes profiles, and only an ahead-of-time cache stores them.
     ((java_version >= 25)) || options+=(-XX:TieredStopAtLevel=1)
+    # Cached machine code crashes Java on a processor that lacks an instruction of this one. Images and archives move.
+    ((java_version < 25)) || options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
     "$java" "${options[@]}" -Xmx512m -XX:+UseG1GC "$write_archive=new" -cp "$server_jar" \
       io.jangada.server.command.TrainingRun data
   ) >"$archive.log" 2>&1 </dev/null && archive_fits "$work/new"; then
