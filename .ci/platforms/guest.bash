@@ -111,7 +111,7 @@ run_guest() {
                 @reboot) last=$line ;;
                 @cut | '@exit '*) last=$line && power_off ;;
                 @* | '') ;;
-                *) printf '%s\n' "$(awk '{print int(($14+$15)/100)}' /proc/${processes[0]:-1}/stat)s $line" ;;
+                *) printf '%s\n' "$line" ;;
             esac
         done < "$work/serial" 3>> "$work/output"
         power_off

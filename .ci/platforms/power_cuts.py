@@ -64,7 +64,7 @@ class Server:
         for line in self.process.stdout:
             if "ready to serve" in line:
                 self.ready.set()
-            elif "INFO" not in line:
+            elif "INFO" not in line and "MacAddressUtil" not in line:
                 say(f"  {self.name}: {line.rstrip()}")
             # The server could rebuild a damaged store from its log, which would hide a missing sync.
             if "damaged" in line:
@@ -84,7 +84,7 @@ class Server:
     def find_lost(self):
         """Returns the acknowledged keys that lack their value or revision, and the number of all acknowledged keys."""
         expected = [line[2:] for line in earlier if line[:2] == ["@put", self.name]]
-        found = self.call(self.connect(), "range", key=encoded(b"\0"), range_end=encoded(b"\0")).get("kvs", [])
+        found = self.call(self.connect(), "range", key=encoded(b"0"), range_end=encoded(b":")).get("kvs", [])
         stored = {base64.b64decode(kv["key"]).decode(): (kv["value"], kv["mod_revision"]) for kv in found}
         return [key for key, revision in expected if stored.get(key) != (value_of(key), revision)], len(expected)
 
@@ -93,6 +93,15 @@ class Server:
         if lost or not total:
             fail(f"after cut {boot - 1}, {self.name} has lost {len(lost)} of {total} acknowledged writes: {lost[:10]}")
         return total
+
+    def fill_log(self):
+        """Fills the first segment within three boots. After its compaction, the log cannot restore the early writes."""
+        subprocess.run(["etcdctl", "--endpoints", f"127.0.0.1:{PORTS[self.name]}", "--dial-timeout", "60s",
+                        "--command-timeout", "60s", "put", "filler"],
+                       input=b"." * 1_450_000, stdout=subprocess.DEVNULL, check=True)
+
+    def oldest_segment(self):
+        return min(file for file in os.listdir(f"{self.data}/raft") if file.endswith(".log"))
 
     def write(self, client):
         connection = self.connect()
@@ -131,9 +140,11 @@ def cut_power(description):
 
 def cut_under_load():
     servers = {name: Server(name) for name in PORTS}
-    if boot > 1:
-        for server in servers.values():
+    for server in servers.values():
+        if boot > 1:
             server.check()
+        if boot <= 3:
+            server.fill_log()
     start_load(list(servers.values()))
     moment = MOMENTS[(boot - 1) % len(MOMENTS)]
     if moment:
@@ -148,7 +159,7 @@ def report_and_cut_control():
         if not snapshots:
             fail(f"no cut has hit a snapshot on {server.name}")
         say(f"ok: {server.name} has all {server.check()} acknowledged writes after {cuts} cuts,"
-            f" at least {snapshots} of them during a snapshot")
+            f" at least {snapshots} of them during a snapshot. Its oldest segment is {server.oldest_segment()}")
     # The files of the start must be durable, so that the control can start again.
     os.sync()
     start_load([control])
