@@ -73,8 +73,8 @@ power_on() {
     local drive number=0 drives=()
     # With fixed addresses (norandmaps), QEMU can reuse the code that it has translated.
     local kernel=("init=$1" root=/dev/nvme0n1 rootfstype=ext4 rootwait rw console=ttyS0 quiet panic=-1 no_timer_check
-        tsc=reliable norandmaps mitigations=off cryptomgr.notests init_on_alloc=0 fsck.mode=skip transparent_hugepage=never
-        systemd.mask={getty.target,systemd-{udev-trigger,logind}.service})
+        tsc=reliable norandmaps mitigations=off cryptomgr.notests init_on_alloc=0 fsck.mode=skip
+        transparent_hugepage=never systemd.mask={getty.target,systemd-{udev-trigger,logind}.service})
     cp "$work/output" "$work/earlier.img"
     truncate -s %4096 "$work/earlier.img"
     start_disk "$work/first"
