@@ -160,6 +160,15 @@ final class EtcdCluster implements AutoCloseable {
         return sum;
     }
 
+    /** Returns the Raft messages that members of Jangada have received since the first call. */
+    double receivedMessages() throws IOException {
+        double sum = 0;
+        for (int member = 0; member < members.size(); member++) {
+            sum += ServerAllocation.metric(clientUrl(member), "jangada_messages_seconds_count");
+        }
+        return sum;
+    }
+
     /** Kills the members. In an orderly stop, the leader would wait for a leadership transfer to a stopped member. */
     @Override
     public void close() {

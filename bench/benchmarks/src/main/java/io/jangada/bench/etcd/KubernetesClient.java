@@ -50,13 +50,13 @@ final class KubernetesClient {
         return Load.Result.of(
                 switch (load) {
                     case UPDATE, UPDATE_1 -> new WatchedUpdates(client, keys, load.clients, time, true).await();
-                    case GET, GET_1 -> repeat(this::get, load, time);
+                    case GET, GET_1 -> repeat(() -> get(ThreadLocalRandom.current().nextInt(keys.count())), load, time);
                     case LIST -> repeat(this::list, load, time);
                     case PAGE -> repeat(this::randomPage, load, time);
                     case COUNT -> repeat(this::count, load, time);
                     case FIRST_PAGE -> repeat(() -> page(KubernetesKeys.START, 0, 1, 0), load, time);
-                    case LEASE -> RenewalLoad.run(client.leader(), load.clients, time);
-                    case SMALL_PUT -> smallPuts(load, time);
+                    case LEASE -> RenewalLoad.run(client.leader(), load.clients, renewal -> ClosedLoop.timed(renewal, load.clients, time));
+ case SMALL_PUT -> smallPuts(load, time);
                 });
     }
 
@@ -82,8 +82,13 @@ final class KubernetesClient {
                 });
     }
 
-    private CompletableFuture<?> get() {
-        int number = ThreadLocalRandom.current().nextInt(keys.count());
+    /** Gives a key a new value. Only one put of each key may be in flight. */
+    CompletableFuture<?> put(int number) {
+        return client.leader().call(EtcdRequest.PUT_PATH, EtcdRequest.put(KubernetesKeys.key(number), keys.nextValue(number)), PutResponse.parser())
+                .thenAccept(answer -> keys.written(number, answer.getHeader().getRevision()));
+    }
+
+    CompletableFuture<?> get(int number) {
         return range(RangeRequest.newBuilder().setKey(KubernetesKeys.key(number)))
                 .thenAccept(answer -> keys.checkRange(answer, number, number + 1, 1));
     }
@@ -112,7 +117,7 @@ final class KubernetesClient {
         });
     }
 
-    private CompletableFuture<?> randomPage() {
+    CompletableFuture<?> randomPage() {
         int from = ThreadLocalRandom.current().nextInt(Math.max(1, keys.count() - PAGE_KEYS + 1));
         return page(KubernetesKeys.key(from), from, PAGE_KEYS, 0);
     }

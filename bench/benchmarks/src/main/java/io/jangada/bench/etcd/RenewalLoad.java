@@ -1,5 +1,6 @@
 package io.jangada.bench.etcd;
 
+import java.util.function.Function;
 import io.jangada.cli.load.ClosedLoop;
 import io.jangada.cli.load.Latencies;
 import io.jangada.etcd.rpc.LeaseGrantRequest;
@@ -28,7 +29,7 @@ final class RenewalLoad {
     }
 
     /** Grants this number of leases, renews them in a closed loop, and revokes them. */
-    static Latencies.Summary run(GrpcConnection server, int leases, Duration time) throws InterruptedException {
+    static Latencies.Summary run(GrpcConnection server, int leases, Function<ClosedLoop.Target, ClosedLoop> loop) throws InterruptedException {
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
         List<RenewalLoad> all = new ArrayList<>();
@@ -42,8 +43,7 @@ final class RenewalLoad {
                         leases,
                         leases)
                 .await();
-        Latencies.Summary summary = ClosedLoop.timed(
-                        (sender, number) -> all.get(sender).renew(), leases, time)
+        Latencies.Summary summary = loop.apply((sender, number) -> all.get(sender).renew())
                 .await();
         ClosedLoop.counted((sender, number) -> all.get(sender).revoke(server), leases, leases)
                 .await();

@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 
 /** Reads how many bytes a running server has allocated on its heap. */
 final class ServerAllocation {
-    private static final Pattern GO = Pattern.compile("(?m)^go_memstats_alloc_bytes_total (\\S+)$");
     private static final Pattern THREAD = Pattern.compile(" allocated=(\\d+)([BKMG]) ");
     private static final int TIMEOUT_MILLIS = 30_000;
 
@@ -19,10 +18,15 @@ final class ServerAllocation {
 
     /** Reads the metrics of etcd. */
     static long ofGo(String clientUrl) throws IOException {
+        return (long) metric(clientUrl, "go_memstats_alloc_bytes_total");
+    }
+
+    /** Returns the sum of a metric over all its labels. */
+    static double metric(String clientUrl, String name) throws IOException {
         URLConnection connection = URI.create(clientUrl + "/metrics").toURL().openConnection(Proxy.NO_PROXY);
         connection.setReadTimeout(TIMEOUT_MILLIS);
-        Matcher total = GO.matcher(text(connection.getInputStream()));
-        return total.find() ? (long) Double.parseDouble(total.group(1)) : 0;
+        return Pattern.compile("(?m)^" + name + "\\b.* (\\S+)$").matcher(text(connection.getInputStream())).results()
+                .mapToDouble(sample -> Double.parseDouble(sample.group(1))).sum();
     }
 
     /** Reads a thread dump, so the server needs no agent or option. Returns 0 if the dump is not available. */

@@ -59,7 +59,7 @@ public record ServerProgram(String title, String program, String javaOptions) {
     /** Returns the version and the flags for the report. Call this before the program is measured. */
     String settings(long quotaBytes) throws IOException, InterruptedException {
         String version = version();
-        String name = program.equals(ETCD) ? version : "this version";
+        String name = program.equals(jangada("").program()) ? "this version" : version;
         return (name + ", defaults and " + QUOTA_FLAG + " " + quotaBytes + " " + javaOptions).strip();
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.bench.group;
 
+import org.jspecify.annotations.Nullable;
+import io.jangada.bench.etcd.ServerCounts;
 import io.jangada.RaftHost;
 import io.jangada.bench.etcd.ArchiveCost;
 import io.jangada.bench.etcd.EtcdRequest;
@@ -62,11 +64,11 @@ public final class ComparisonBench extends ReportCommand {
             paramLabel = "PART",
             split = ",",
             description = "The loads to measure (default: all except follower, remote, idle, steady, footprint, large,"
-                    + " archive and restore). For libraries: closed, and open, which includes closed. For Jangada:"
-                    + " follower and remote. With --groups: closed and idle. For servers: put, range, txn;"
+                    + " archive, restore and counters). For libraries: closed, and open, which includes closed. For"
+ + " Jangada: follower and remote. With --groups: closed and idle. For servers: put, range, txn;"
                     + " kubernetes, which is"
                     + " update, update-1, get, get-1, list, page, count, first-page, lease and small-put; steady;"
-                    + " footprint; large, archive and restore, which measure only Jangada.")
+                    + " footprint; large, archive, restore and counters, which measure only Jangada.")
     private Set<Part> selected = EnumSet.noneOf(Part.class);
 
     @Option(
@@ -95,7 +97,7 @@ public final class ComparisonBench extends ReportCommand {
             names = "--members",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Members for the loads large and archive (default: ${DEFAULT-VALUE}).")
+            description = "Members for the loads large, archive and counters (default: ${DEFAULT-VALUE}).")
     private int members;
 
     @Option(
@@ -118,6 +120,9 @@ public final class ComparisonBench extends ReportCommand {
             defaultValue = "300",
             description = "Time between the compactions of the load steady (default: ${DEFAULT-VALUE}).")
     private int compactSeconds;
+
+    @Option(names = "--server", paramLabel = "FILE", description = "The program bin/etcd of another build of Jangada, to measure instead of this one.")
+    private @Nullable String otherServer;
 
     private ComparisonBench() {
         super(3, 3);
@@ -245,7 +250,7 @@ public final class ComparisonBench extends ReportCommand {
     }
 
     private boolean measuresSizes() {
-        return Stream.of(Part.FOOTPRINT, Part.LARGE, Part.ARCHIVE, Part.RESTORE).anyMatch(selected::contains);
+        return Stream.of(Part.FOOTPRINT, Part.COUNTERS, Part.LARGE, Part.ARCHIVE, Part.RESTORE).anyMatch(selected::contains);
     }
 
     private List<Table> measureSizes() throws InterruptedException {
@@ -255,6 +260,11 @@ public final class ComparisonBench extends ReportCommand {
                     ? List.of(jangada(0), ServerProgram.etcd())
                     : List.of(jangada(0));
             tables.addAll(repeat("the footprint", () -> Footprint.USUAL.run(servers, folder())));
+        }
+        if (selected.contains(Part.COUNTERS)) {
+            ServerCounts counts = new ServerCounts(jangada(0), positive("--members", members));
+            tables.addAll(repeat("the counters of requests", () -> counts.ofRequests(folder())));
+            tables.addAll(repeat("the counters of the start", () -> counts.ofStart(folder())));
         }
         if (selected.contains(Part.LARGE)) {
             LargeStore.Size size = new LargeStore.Size(positive("--members", members), keys, valueBytes, seconds());
@@ -362,8 +372,9 @@ public final class ComparisonBench extends ReportCommand {
     /** Returns the server of Jangada with the heap of {@code --heap}, or with enough heap for these keys. */
     private ServerProgram jangada(int storedKeys) {
         int needed = HISTORY_HEAP_MEBIBYTES + (int) ((storedKeys * HEAP_BYTES_PER_KEY) >> 20);
-        return ServerProgram.jangada(heapMebibytes()
+        ServerProgram own = ServerProgram.jangada(heapMebibytes()
                 .map(heap -> "-Xmx" + heap + "m")
                 .orElse(needed > SERVER_HEAP_MEBIBYTES ? "-Xmx" + needed + "m" : ""));
+ return otherServer == null ? own : new ServerProgram(own.title(), otherServer, own.javaOptions());
     }
 }

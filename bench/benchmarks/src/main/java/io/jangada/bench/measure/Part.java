@@ -26,6 +26,7 @@ public enum Part {
     SMALL_PUT,
     STEADY,
     FOOTPRINT,
+    COUNTERS,
     LARGE,
     ARCHIVE,
     RESTORE;
