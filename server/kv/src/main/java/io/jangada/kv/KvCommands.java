@@ -81,10 +81,10 @@ public final class KvCommands {
         if (writeRequest.content() instanceof RangeRequest) {
             throw new IllegalArgumentException("a range request outside a transaction must be read, not proposed");
         }
-        CommandWriter out = new CommandWriter();
+        return CommandWriter.encode(out -> {
         out.octet(FORMAT);
         request(out, writeRequest, 0);
-        return out.finish();
+        });
     }
 
     /**

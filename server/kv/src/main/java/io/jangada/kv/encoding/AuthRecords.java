@@ -46,10 +46,10 @@ public final class AuthRecords {
 
     /** Encodes the settings without the key for tokens, which has a record of its own. */
     public static byte[] encode(Settings settings) {
-        CommandWriter out = new CommandWriter();
+        return CommandWriter.encode(out -> {
         out.octet(settings.enabled() ? ENABLED : 0);
         out.number(settings.revision());
-        return out.finish();
+        });
     }
 
     /** Decodes settings. */
@@ -60,12 +60,12 @@ public final class AuthRecords {
 
     /** Encodes a user without the name, which is part of the record's key. */
     public static byte[] encode(User user) {
-        CommandWriter out = new CommandWriter();
+        return CommandWriter.encode(out -> {
         out.bytes(Bytes.of(user.passwordHash()));
         out.number(user.since());
         out.number(user.roles().size());
         user.roles().forEach(role -> out.bytes(Bytes.of(role)));
-        return out.finish();
+        });
     }
 
     /** Decodes a user. */
@@ -83,10 +83,10 @@ public final class AuthRecords {
 
     /** Encodes the permissions of a role. */
     public static byte[] encode(Role role) {
-        CommandWriter out = new CommandWriter();
+        return CommandWriter.encode(out -> {
         out.number(role.permissions().size());
         role.permissions().forEach(permission -> write(out, permission));
-        return out.finish();
+        });
     }
 
     /** Decodes a role. */
@@ -102,9 +102,7 @@ public final class AuthRecords {
 
     /** Encodes the end of a token's validity. */
     public static byte[] encode(long expiresAt) {
-        CommandWriter out = new CommandWriter();
-        out.number(expiresAt);
-        return out.finish();
+        return CommandWriter.encode(out -> out.number(expiresAt));
     }
 
     /** Decodes the end of a token's validity. */

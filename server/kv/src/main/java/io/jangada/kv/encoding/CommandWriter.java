@@ -1,19 +1,34 @@
 package io.jangada.kv.encoding;
 
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import io.jangada.kv.model.Bytes;
 import java.util.Arrays;
 
 /** Writes the fields of an encoded command. */
 public final class CommandWriter {
-    /** Space for the few fields after a large value, which would otherwise double the buffer. */
-    private static final long SPARE_BYTES = 256;
-
-    private byte[] buffer = new byte[64];
+    /** Null while the fields are only measured. */
+    private byte @Nullable [] buffer;
     private int length;
 
+    private CommandWriter() {}
+
+    /** Returns the fields that an action writes. The action runs twice, so that each value is copied only once. */
+    public static byte[] encode(Consumer<CommandWriter> fields) {
+        CommandWriter out = new CommandWriter();
+        fields.accept(out);
+        byte[] encoded = new byte[out.length];
+        out.buffer = encoded;
+        out.length = 0;
+        fields.accept(out);
+        return encoded;
+    }
+
     public void octet(int value) {
-        room(1);
-        buffer[length++] = (byte) value;
+        if (buffer != null) {
+            buffer[length] = (byte) value;
+        }
+        length++;
     }
 
     /**
@@ -21,31 +36,18 @@ public final class CommandWriter {
      * take ten bytes.
      */
     public void number(long value) {
-        room(10);
         long rest = value;
-        while ((rest & ~0x7FL) != 0) {
-            buffer[length++] = (byte) (rest | 0x80);
-            rest >>>= 7;
+        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+            octet((int) rest | 0x80);
         }
-        buffer[length++] = (byte) rest;
+        octet((int) rest);
     }
 
     public void bytes(Bytes value) {
         number(value.length());
-        room(value.length());
-        System.arraycopy(value.array(), 0, buffer, length, value.length());
-        length += value.length();
-    }
-
-    private void room(int more) {
-        int needed = Math.addExact(length, more);
-        if (needed > buffer.length) {
-            buffer = Arrays.copyOf(
-                    buffer, (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(needed + SPARE_BYTES, buffer.length * 2L)));
+        if (buffer != null) {
+            System.arraycopy(value.array(), 0, buffer, length, value.length());
         }
-    }
-
-    public byte[] finish() {
-        return Arrays.copyOf(buffer, length);
+        length = Math.addExact(length, value.length());
     }
 }

@@ -23,7 +23,7 @@ final class RowRecords {
 
     /** Adds the record of a row to a batch, and returns its size. */
     static int put(Batch batch, Row row) {
-        CommandWriter out = new CommandWriter();
+        byte[] record = CommandWriter.encode(out -> {
         out.octet(row.isDeletion() ? DELETION : 0);
         if (!row.isDeletion()) {
             out.number(row.slot());
@@ -33,8 +33,8 @@ final class RowRecords {
             out.number(row.valueBytes());
         }
         out.bytes(row.key());
+});
         byte[] key = RecordKeys.row(row.mod(), row.sub());
-        byte[] record = out.finish();
         batch.put(key, record);
         return key.length + record.length;
     }
