@@ -1,6 +1,9 @@
 package io.jangada.kv.mvcc;
 
+import java.nio.ByteOrder;
 import io.jangada.kv.model.Bytes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -42,6 +45,8 @@ public final class RecordKeys {
     private static final byte VALUE = 0x51;
     private static final int POSITION_BYTES = 12;
     private static final int PERIOD_BYTES = 9;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private RecordKeys() {}
 
@@ -233,7 +238,7 @@ public final class RecordKeys {
     }
 
     static void putLong(byte[] out, int at, long number) {
-        ByteBuffer.wrap(out).putLong(at, number);
+        LONGS.set(out, at, number);
     }
 
     static void putInt(byte[] out, int at, int number) {
@@ -241,7 +246,7 @@ public final class RecordKeys {
     }
 
     static long getLong(byte[] in, int at) {
-        return ByteBuffer.wrap(in).getLong(at);
+        return (long) LONGS.get(in, at);
     }
 
     static int getInt(byte[] in, int at) {
