@@ -73,8 +73,9 @@ public final class Account {
     public int admit(int bytes, Runnable whenReadable) {
         synchronized (budget) {
             if (budget.fits(this, Use.REQUESTS, 0)) {
-                // Ten bytes of HTTP/2 can start a call.
-                int piece = Math.min(bytes, budget.isTight() ? 128 : 1024);
+                // Ten bytes of HTTP/2 can start a call, so a piece is a tiny part of the budget.
+                int usual = (int) Math.max(1 << 10, Math.min(budget.limitBytes() >> 15, 8 << 10));
+                int piece = Math.min(bytes, budget.isTight() ? 128 : usual);
                 admittedBytes += piece;
                 return piece;
             }
