@@ -1,5 +1,7 @@
 package io.jangada.server.rpc;
 
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
 import io.grpc.Drainable;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
@@ -23,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * @param <A> the type of the responses
  */
 final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
-    /** Larger responses are encoded in the heap, where they are freed as soon as possible. */
-    private static final int MAX_POOLED_BYTES = 1 << 20;
-
     private final Http2Exchange exchange;
     /** Sends the next part of a response; null unless the response is read while it is sent. */
     private @Nullable Runnable nextPart;
@@ -73,24 +72,28 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
 
     @Override
     public void sendMessage(A message) {
-        try (InputStream content = getMethodDescriptor().streamResponse(message)) {
-            int length = content.available();
+        MessageLite content = (MessageLite) message;
+        int length = content.getSerializedSize();
+        if (length <= Http2Exchange.SMALL_BYTES - MessageReader.PREFIX_BYTES
+                && getMethodDescriptor().getType().serverSendsOneMessage()) {
             counts().sent(length);
-            int size = Math.addExact(length, MessageReader.PREFIX_BYTES);
-            if (size <= Http2Exchange.SMALL_BYTES
-                    && getMethodDescriptor().getType().serverSendsOneMessage()) {
-                byte[] encoded = ByteBuffer.allocate(size).putInt(1, length).array();
-                int unused = content.readNBytes(encoded, MessageReader.PREFIX_BYTES, length);
-                smallMessage = encoded;
-            } else {
-                ByteBuf encoded = encode(content, size);
-                beginResponse();
-                writeBatch();
-                exchange.write(encoded);
-            }
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot encode the response", e);
+            smallMessage = encode(content, ByteBuffer.allocate(MessageReader.PREFIX_BYTES + length)).array();
+        } else {
+            prepare(content).run();
         }
+    }
+
+    @Override
+    public Runnable prepare(MessageLite message) {
+        int size = Math.addExact(message.getSerializedSize(), MessageReader.PREFIX_BYTES);
+        ByteBuf encoded = channel().alloc().ioBuffer(size).writerIndex(size);
+        encode(message, encoded.nioBuffer());
+        return () -> {
+            counts().sent(size - MessageReader.PREFIX_BYTES);
+            beginResponse();
+            writeBatch();
+            exchange.write(encoded);
+        };
     }
 
     @Override
@@ -145,21 +148,12 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
         exchange.write(Unpooled.wrappedBuffer(part));
     }
 
-    private ByteBuf encode(InputStream content, int size) throws IOException {
-        ByteBuf encoded = size > MAX_POOLED_BYTES
-                ? Unpooled.buffer(size)
-                : channel().alloc().ioBuffer(size);
-        try (ByteBufOutputStream output = new ByteBufOutputStream(encoded)) {
-            encoded.writeByte(0).writeInt(size - MessageReader.PREFIX_BYTES);
-            if (content instanceof Drainable drainable) {
-                int unused = drainable.drainTo(output);
-            } else {
-                long unused = content.transferTo(output);
-            }
-            return encoded;
-        } catch (Throwable e) {
-            encoded.release();
-            throw e;
+    private static ByteBuffer encode(MessageLite message, ByteBuffer target) {
+        try {
+            message.writeTo(CodedOutputStream.newInstance(target.put((byte) 0).putInt(message.getSerializedSize())));
+            return target;
+        } catch (IOException e) {
+            throw new IllegalStateException("the response is longer than computed", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.server.rpc;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.jangada.server.measure.CallCounts;
 import io.jangada.server.net.Charge;
@@ -93,6 +94,14 @@ public interface IncomingCall {
     /** Sets the action that sends the next part. It runs when {@link #isWritable} is true again after it was false. */
     default void whenWritable(Runnable action) {
         throw new UnsupportedOperationException("this call sends only whole messages");
+    }
+
+    /**
+     * Encodes a response on any thread, if this call {@link #canSendParts}. Run the result once on the event loop: it
+     * sends the response, or frees it if the call has ended.
+     */
+    default Runnable prepare(MessageLite message) {
+        throw new UnsupportedOperationException("this call encodes its own messages");
     }
 
     /** Begins a message that is too large for the memory. The service then sends its parts. */

@@ -182,8 +182,8 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     void replyWith(T answer) {
         enter(CallStage.RESPOND);
         boolean large = answer.getSerializedSize() > SMALL_RESPONSE_BYTES;
-        byte[] encoded = large && canStream() && !ended ? answer.toByteArray() : null;
-        onEventLoop(() -> send(answer, encoded));
+        Runnable prepared = large && canStream() && !ended ? context.prepare(answer) : null;
+onEventLoop(() -> send(answer, prepared));
     }
 
     /** Returns whether {@link #stream} is possible. Thread-safe. */
@@ -282,7 +282,10 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
         closeRange();
     }
 
-    private void send(T answer, byte @Nullable [] encoded) {
+    private void send(T answer, @Nullable Runnable prepared) {
+if (prepared != null) {
+prepared.run();
+}
         if (ended) {
             release.run();
             return;
@@ -290,11 +293,8 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
         ended = true;
         endAction.run();
         try {
-            if (encoded == null) {
-                observer.onNext(answer);
-            } else {
-                context.sendEncoded(encoded);
-            }
+            if (prepared == null) {
+ observer.onNext(answer); }
             observer.onCompleted();
             answered = true;
         } catch (Throwable e) {
