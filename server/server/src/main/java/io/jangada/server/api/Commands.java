@@ -56,7 +56,7 @@ final class Commands {
         this.timeout = backend.limits().requestTimeout();
         this.maxRequestBytes = backend.limits().maxRequestBytes();
         this.minTtlSeconds = minTtlSeconds(backend.timing());
-        this.renewals = new LeaseRenewals(requests, timeout);
+        this.renewals = new LeaseRenewals(requests, features, timeout);
     }
 
     /** Returns 1.5 times the longest election timeout, as in etcd, so that leases outlast an election. */
@@ -75,9 +75,7 @@ final class Commands {
 
     /** Renews a lease. The timer checks the deadline of the command. */
     CompletableFuture<Renewal> renew(long id, ScheduledExecutorService timer) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        return require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, deadlineNanos, timer)
-                .thenCompose(available -> renewals.renew(id, timer));
+        return renewals.renew(id, timer);
     }
 
     /** Executes a command. The future fails if the store rejects it. */
@@ -128,24 +126,15 @@ final class Commands {
         }
         CompletableFuture<Void> readable;
         if (command.length > MAX_OLD_COMMAND_BYTES) {
-            readable = require(ClusterFeature.LARGE_COMMANDS, ServerError.REQUEST_TOO_LARGE, deadlineNanos, timer);
+            readable = features.require(ClusterFeature.LARGE_COMMANDS, ServerError.REQUEST_TOO_LARGE, deadlineNanos, timer);
         } else if (request.content() instanceof LeaseGrantRequest || request.content() instanceof LeaseRevokeRequest) {
-            readable = require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, deadlineNanos, timer);
+            readable = features.require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, deadlineNanos, timer);
         } else if (request.content() instanceof AlarmChangeRequest) {
-            readable = require(ClusterFeature.ALARMS, ServerError.OLD_MEMBERS_WITHOUT_ALARMS, deadlineNanos, timer);
+            readable = features.require(ClusterFeature.ALARMS, ServerError.OLD_MEMBERS_WITHOUT_ALARMS, deadlineNanos, timer);
         } else {
             return quota.propose(request, command, deadlineNanos, timer);
         }
         return readable.thenCompose(available -> quota.propose(request, command, deadlineNanos, timer));
-    }
-
-    private CompletableFuture<Void> require(
-            ClusterFeature feature, ServerError missing, long deadlineNanos, ScheduledExecutorService timer) {
-        return features.isAvailable(feature, deadlineNanos, timer).thenAccept(available -> {
-            if (!available) {
-                throw new ServerException(missing);
-            }
-        });
     }
 
     /** Returns the response, or throws {@link KvException} if the store has rejected the request. */

@@ -1,5 +1,11 @@
 package io.jangada.server.api;
 
+import java.util.ArrayDeque;
+import io.jangada.server.cluster.ClusterFeature;
+import java.util.Collection;
+import java.util.Deque;
+import io.jangada.server.cluster.FeatureWait;
+import io.jangada.server.net.ServerError;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseRenewRequest;
@@ -33,12 +39,17 @@ final class LeaseRenewals {
     private static final long REPEAT_MILLIS = 500;
 
     private final ClusterRequests<KvResponse> requests;
-    private final Duration timeout;
-    private final Map<Long, CompletableFuture<Renewal>> waiting = new LinkedHashMap<>();
+    private final FeatureWait features;
+private final Duration timeout;
+    
+    /** The renewals of the next commands, by the ID of their lease. */
+    private final Deque<Map<Long, CompletableFuture<Renewal>>> waiting = new ArrayDeque<>();
+
     private boolean busy;
 
-    LeaseRenewals(ClusterRequests<KvResponse> requests, Duration timeout) {
-        this.requests = requests;
+    LeaseRenewals(ClusterRequests<KvResponse> requests, FeatureWait features, Duration timeout) {
+ this.requests = requests;
+ this.features = features;
         this.timeout = timeout;
     }
 
@@ -53,7 +64,10 @@ final class LeaseRenewals {
     CompletableFuture<Renewal> renew(long id, ScheduledExecutorService timer) {
         CompletableFuture<Renewal> outcome;
         synchronized (this) {
-            outcome = waiting.computeIfAbsent(id, unused -> new CompletableFuture<>());
+            if (waiting.isEmpty() || waiting.getLast().size() == MAX_PER_COMMAND) {
+                waiting.add(new LinkedHashMap<>());
+            }
+            outcome = waiting.getLast().computeIfAbsent(id, unused -> new CompletableFuture<>());
             if (busy) {
                 return outcome;
             }
@@ -66,28 +80,23 @@ final class LeaseRenewals {
 
     private void send(ScheduledExecutorService timer) {
         Map<Long, CompletableFuture<Renewal>> batch = take();
-        if (batch.isEmpty()) {
-            return;
-        }
-        List<Long> ids = new ArrayList<>(batch.keySet());
+        if (batch == null) {
+ return; }
         AtomicBoolean followed = new AtomicBoolean();
         Runnable sendNext = () -> {
             if (!followed.getAndSet(true)) {
                 send(timer);
             }
         };
-        // The first stage turns an exception of the others into a failure, after which the next command can follow.
-        CompletableFuture.completedFuture(new LeaseRenewRequest(ids))
-                .thenCompose(renew -> {
-                    Future<?> ignored = timer.schedule(sendNext, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-                    return propose(KvCommands.encode(renew), timer);
-                })
+        Future<?> late = timer.schedule(sendNext, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        // The first stage also turns an exception of the second into a failure, which the clients then receive.
+        features.require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, System.nanoTime() + timeout.toNanos(), timer)
+                .thenCompose(available -> propose(KvCommands.encode(new LeaseRenewRequest(List.copyOf(batch.keySet()))), timer))
                 // In one task of the event loop, the responses share a write to the socket.
                 .whenCompleteAsync(
                         (response, failure) -> {
-                            for (int i = 0; i < ids.size(); i++) {
-                                complete(batch.get(ids.get(i)), i, response, failure);
-                            }
+                            late.cancel(false);
+complete(batch.values(), response, failure);
                             sendNext.run();
                         },
                         timer);
@@ -109,33 +118,19 @@ final class LeaseRenewals {
     }
 
     private static void complete(
-            @Nullable CompletableFuture<Renewal> outcome,
-            int position,
-            @Nullable KvResponse response,
-            @Nullable Throwable failure) {
-        if (outcome == null) {
-            return;
-        }
+            Collection<CompletableFuture<Renewal>> outcomes, @Nullable KvResponse response, @Nullable Throwable failure) {
         if (response instanceof KvResponse.LeaseRenew renewed) {
-            outcome.complete(
-                    new Renewal(renewed.revision(), renewed.ttlSeconds().get(position)));
+            Iterator<Long> ttlSeconds = renewed.ttlSeconds().iterator();
+            outcomes.forEach(outcome -> outcome.complete(new Renewal(renewed.revision(), ttlSeconds.next())));
         } else {
-            outcome.completeExceptionally(
-                    failure != null ? failure : new IllegalStateException("unexpected response " + response));
+            Throwable cause = failure != null ? failure : new IllegalStateException("unexpected response " + response);
+            outcomes.forEach(outcome -> outcome.completeExceptionally(cause));
         }
     }
 
-    /** Returns the renewals of the next command. If there are none, the next renewal is sent at once. */
-    private synchronized Map<Long, CompletableFuture<Renewal>> take() {
-        Map<Long, CompletableFuture<Renewal>> batch = new LinkedHashMap<>();
-        Iterator<Map.Entry<Long, CompletableFuture<Renewal>>> entries =
-                waiting.entrySet().iterator();
-        while (entries.hasNext() && batch.size() < MAX_PER_COMMAND) {
-            Map.Entry<Long, CompletableFuture<Renewal>> entry = entries.next();
-            batch.put(entry.getKey(), entry.getValue());
-            entries.remove();
-        }
-        busy = !batch.isEmpty();
-        return batch;
+    /** Returns the renewals of the next command, or null. In that case, the next renewal is sent at once. */
+    private synchronized @Nullable Map<Long, CompletableFuture<Renewal>> take() {
+        busy = !waiting.isEmpty();
+        return waiting.poll();
     }
 }

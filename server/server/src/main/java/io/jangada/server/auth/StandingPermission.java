@@ -76,7 +76,7 @@ public final class StandingPermission {
         if (request != null) {
             RequestAccess.check(access, request, lease -> List.of());
         }
-        checked = new WeakReference<>(now);
+        checked = checked != null && checked.refersTo(now) ? checked : new WeakReference<>(now);
         return access;
     }
 }

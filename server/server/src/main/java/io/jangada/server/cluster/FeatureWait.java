@@ -1,5 +1,7 @@
 package io.jangada.server.cluster;
 
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,5 +32,15 @@ public final class FeatureWait {
                 ? CompletableFuture.completedFuture(true)
                 : requests.readBarrier(deadlineNanos, timer)
                         .thenCompose(index -> features.await(feature, ANNOUNCEMENTS, timer));
+    }
+
+    /** Like {@link #isAvailable}, but the future fails with this error if the feature is missing. */
+    public CompletableFuture<Void> require(
+            ClusterFeature feature, ServerError missing, long deadlineNanos, ScheduledExecutorService timer) {
+        return isAvailable(feature, deadlineNanos, timer).thenAccept(available -> {
+            if (!available) {
+                throw new ServerException(missing);
+            }
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import io.jangada.server.cluster.FeatureWait;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -135,7 +136,7 @@ class LeaseServiceTest {
             grant(id, 30);
         }
         LeaseRenewals batching = new LeaseRenewals(
-                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100), Duration.ofSeconds(60));
+                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100), new FeatureWait(port.backend().clusterView().features(), port.backend().requests()), Duration.ofSeconds(60));
         int before = port.node().calls();
         List<CompletableFuture<Renewal>> outcomes = new ArrayList<>();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
