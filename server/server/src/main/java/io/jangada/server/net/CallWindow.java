@@ -33,7 +33,7 @@ public final class CallWindow {
 
     /** Removes a call that was added, and starts waiting ones until {@code size} calls run. */
     public void remove(Runnable start, int size) {
-        running -= waiting.remove(start) ? 0 : 1;
+        running -= !waiting.isEmpty() && waiting.remove(start) ? 0 : 1;
         for (; !waiting.isEmpty() && running < size; running++) {
             Runnable next = waiting.iterator().next();
             waiting.remove(next);

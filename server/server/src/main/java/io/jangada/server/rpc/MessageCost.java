@@ -1,5 +1,6 @@
 package io.jangada.server.rpc;
 
+import java.nio.ByteBuffer;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -41,8 +42,8 @@ final class MessageCost {
     private int fields;
     private long bytes;
 
-    private MessageCost(ByteBuf message, Descriptor root, Charge charge) {
-        this.input = CodedInputStream.newInstance(message.nioBuffer());
+    private MessageCost(ByteBuffer message, Descriptor root, Charge charge) {
+        this.input = CodedInputStream.newInstance(message);
         this.root = root;
         this.charge = charge;
     }
@@ -52,9 +53,9 @@ final class MessageCost {
      *
      * @throws io.grpc.StatusRuntimeException if the message is malformed, or has too many fields or levels
      */
-    static long of(MethodDescriptor<?, ?> method, ByteBuf message, Charge charge) {
-        if (message.readableBytes() <= TINY_BYTES) {
-            return (long) message.readableBytes() * FIELD_BYTES;
+    static long of(MethodDescriptor<?, ?> method, ByteBuffer message, Charge charge) {
+        if (message.remaining() <= TINY_BYTES) {
+            return (long) message.remaining() * FIELD_BYTES;
         }
         Descriptor type = prototypeOf(method).getDescriptorForType();
         MessageCost cost = new MessageCost(message, type, charge);
@@ -63,12 +64,12 @@ final class MessageCost {
         } catch (IOException e) {
             throw MALFORMED.asRuntimeException();
         }
-        return cost.bytes + (long) COPIES * message.readableBytes();
+        return cost.bytes + (long) COPIES * message.remaining();
     }
 
     /** Parses a request. The parser of the method itself would allow only 50 nested transactions. */
-    static <Q> Q parse(MethodDescriptor<Q, ?> method, ByteBuf message) {
-        CodedInputStream input = CodedInputStream.newInstance(message.nioBuffer());
+    static <Q> Q parse(MethodDescriptor<Q, ?> method, ByteBuffer message) {
+        CodedInputStream input = CodedInputStream.newInstance(message);
         input.setRecursionLimit(MAX_LEVELS);
         try {
             Message request = prototypeOf(method).getParserForType().parseFrom(input);

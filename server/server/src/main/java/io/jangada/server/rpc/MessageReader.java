@@ -1,5 +1,6 @@
 package io.jangada.server.rpc;
 
+import java.nio.ByteBuffer;
 import io.grpc.Status;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget.Use;
@@ -134,8 +135,10 @@ abstract class MessageReader<Q> {
             return null;
         }
         int size = (int) nextBytes();
-        ByteBuf content = bytes.slice(bytes.readerIndex() + PREFIX_BYTES, size - PREFIX_BYTES);
-        ByteBuf message = bytes.getByte(bytes.readerIndex()) == 0 ? content : decompressed(content);
+        int start = bytes.readerIndex() + PREFIX_BYTES;
+        ByteBuffer message = bytes.getByte(bytes.readerIndex()) == 0
+                ? bytes.nioBuffer(start, size - PREFIX_BYTES)
+                : decompressed(bytes.slice(start, size - PREFIX_BYTES)).nioBuffer();
         if (workBytes == 0) {
             workBytes = MessageCost.of(call.getMethodDescriptor(), message, charge);
             // An empty message causes work too, so it also waits while the budget is full.

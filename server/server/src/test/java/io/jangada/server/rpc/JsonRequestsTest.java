@@ -252,7 +252,7 @@ class JsonRequestsTest {
         List<Object> requests = new ArrayList<>();
         while (messages.isReadable()) {
             requests.add(MessageCost.parse(
-                    method, messages.readSlice(messages.skipBytes(1).readInt())));
+                    method, messages.readSlice(messages.skipBytes(1).readInt()).nioBuffer()));
         }
         return requests;
     }

@@ -26,69 +26,36 @@ public final class ByteStrings {
         if (bytes.isEmpty()) {
             return Bytes.EMPTY;
         }
-        ArrayCollector collector = new ArrayCollector(bytes.size());
+        ArrayFinder finder = new ArrayFinder();
         try {
-            UnsafeByteOperations.unsafeWriteTo(bytes, collector);
+            UnsafeByteOperations.unsafeWriteTo(bytes, finder);
         } catch (IOException e) {
             throw new UncheckedIOException("writing into memory cannot fail", e);
         }
-        return Bytes.wrap(collector.array());
+        return Bytes.wrap(finder.array.length == bytes.size() ? finder.array : bytes.toByteArray());
     }
 
-    /** Uses the array of a string directly if the string covers all of it, otherwise copies the bytes. */
-    private static final class ArrayCollector extends ByteOutput {
-        private final int size;
-        private byte @Nullable [] array;
-        private int filled;
-
-        ArrayCollector(int size) {
-            this.size = size;
-        }
+    /** Finds an immutable array that is completely part of a string. */
+    private static final class ArrayFinder extends ByteOutput {
+        private byte[] array = Bytes.EMPTY.array();
 
         @Override
-        public void write(byte value) {
-            room()[filled++] = value;
-        }
+        public void write(byte value) {}
 
         @Override
-        public void write(byte[] value, int offset, int length) {
-            System.arraycopy(value, offset, room(), filled, length);
-            filled += length;
-        }
+        public void write(byte[] value, int offset, int length) {}
+
+        @Override
+        public void write(ByteBuffer value) {}
+
+        @Override
+        public void writeLazy(ByteBuffer value) {}
 
         @Override
         public void writeLazy(byte[] value, int offset, int length) {
-            if (filled == 0 && offset == 0 && length == value.length && length == size) {
+            if (length == value.length) {
                 array = value;
-                filled = length;
-            } else {
-                write(value, offset, length);
             }
-        }
-
-        @Override
-        public void write(ByteBuffer value) {
-            int length = value.remaining();
-            value.get(room(), filled, length);
-            filled += length;
-        }
-
-        @Override
-        public void writeLazy(ByteBuffer value) {
-            write(value);
-        }
-
-        private byte[] room() {
-            byte[] allocated = array;
-            if (allocated == null) {
-                allocated = new byte[size];
-                array = allocated;
-            }
-            return allocated;
-        }
-
-        byte[] array() {
-            return filled == size ? room() : Arrays.copyOf(room(), filled);
         }
     }
 }
