@@ -80,16 +80,12 @@ final class StoreWriter {
         }
     }
 
-    private void startCompaction() {
-        generations.current().compaction().removeBefore(compactRevision());
-    }
-
     /** Continues with the state in the current engine. */
     private void stateReplaced() {
         try (View view = generations.acquire()) {
             leases.reset(LeaseTable.all(view.records()));
         }
-        startCompaction();
+        generations.current().compaction().removeBefore(compactRevision());
         limitCache();
         watches.changed();
     }
@@ -168,7 +164,7 @@ final class StoreWriter {
             leases.changed(commands.leases(), commands.postponesLeases());
             dropBatch();
             failed = false;
-            startCompaction();
+ generations.current().compaction().removeBefore(commands.meta().compactRevision());
             limitCache();
             watches.changed();
         }

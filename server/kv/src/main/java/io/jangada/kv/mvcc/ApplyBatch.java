@@ -96,21 +96,24 @@ public final class ApplyBatch implements AutoCloseable {
     public KvResponse apply(long index, long term, KvRequest request) {
         KvResponse response;
         try {
-            // Many puts of a transaction can name the same lease, whose keys need only one check.
-            Set<Long> checked = new HashSet<>();
-            KvRequest admitted = RequestAccess.admit(auth, request, (lease, checkKey) -> {
-                if (checked.add(lease)) {
-                    // This has the same result as a check of each key.
-                    Access user = auth.accessOf(((AuthorizedRequest) request).user());
-                    LeaseTable.requireWritable(draft.index(), lease, Objects.requireNonNull(user));
-                }
-            });
-            response = execute(index, admitted);
+            response = execute(index, auth.isEnabled() ? admit(request) : request.content());
         } catch (KvException e) {
             response = new KvResponse.Refused(meta.revision(), e.error());
         }
         meta = meta.applied(index, term);
         return response;
+    }
+
+    private KvRequest admit(KvRequest request) {
+        // Many puts of a transaction can name the same lease, whose keys need only one check.
+        Set<Long> checked = new HashSet<>();
+        return RequestAccess.admit(auth, request, (lease, checkKey) -> {
+            if (checked.add(lease)) {
+                // This has the same result as a check of each key.
+                Access user = auth.accessOf(((AuthorizedRequest) request).user());
+                LeaseTable.requireWritable(draft.index(), lease, Objects.requireNonNull(user));
+            }
+        });
     }
 
     /** Returns the complete response to the last command. */
@@ -179,7 +182,7 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     /** Returns a lease after the commands so far, or null. */
-    private @Nullable Lease lease(long id) {
+    private @Nullable Lease lease(Long id) {
         Lease changed = leases.get(id);
         if (changed == null) {
             return knownLeases.apply(id);
@@ -190,7 +193,7 @@ public final class ApplyBatch implements AutoCloseable {
     private KvResponse renew(LeaseRenewRequest request, long index) {
         postponesLeases |= request.equals(LeaseRenewRequest.WAITING);
         List<Long> ttl = new ArrayList<>(request.ids().size());
-        for (long id : request.ids()) {
+        for (Long id : request.ids()) {
             Lease lease = lease(id);
             if (lease != null) {
                 Lease renewed = new Lease(id, lease.ttlSeconds(), index);
@@ -247,7 +250,7 @@ public final class ApplyBatch implements AutoCloseable {
         draft.addTo(parts);
         overlay.addTo(parts.batch());
         meta.writeTo(parts.batch());
-        parts.write();
+        engine.write(parts.batch());
         return draft.index();
     }
 
