@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
  * A response to a range request that is encoded while it is sent. The range is first measured in the index, because a
  * gRPC message begins with its length, and the memory for the largest pair is reserved before the first part is sent.
  *
- * <p>A protobuf message is the concatenation of its fields, so each key-value pair is encoded as a message of its own.
+ * <p>A protobuf message is the concatenation of its fields, so each part is encoded as a message of its own.
  */
 public final class StreamedRange {
     /** The memory that a response needs in addition to its largest pair. */
@@ -117,10 +117,6 @@ public final class StreamedRange {
         }
     }
 
-    private static RangeResponse encode(KeyValue kv) {
-        return RangeResponse.newBuilder().addKvs(ResponseEncoder.keyValue(kv)).build();
-    }
-
     /** Returns the length of the response. */
     long bytes() {
         return bytes;
@@ -156,12 +152,13 @@ public final class StreamedRange {
     }
 
     private void readPart(IncomingCall call) {
-        ByteArrayOutputStream part = new ByteArrayOutputStream(PART_BYTES + PART_BYTES / 8);
         Runnable next;
         try {
-            boolean more = read(part);
+            RangeResponse pairs = read();
+            boolean more = !pairs.hasHeader();
+            byte[] part = framing == Framing.ONE_MESSAGE ? pairs.toByteArray() : RangeStreamResponse.newBuilder().setRangeResponse(pairs).build().toByteArray();
             next = () -> {
-                send(call, part.toByteArray());
+                send(call, part);
                 if (more) {
                     readNext(call);
                 } else {
@@ -185,37 +182,24 @@ public final class StreamedRange {
         if (framing == Framing.ONE_MESSAGE) {
             call.sendPart(part);
         } else {
-            call.sendEncoded(fieldStart(part.length), part);
+            call.sendEncoded(part);
         }
     }
 
-    /** Returns the tag and the length of the only field of a {@link RangeStreamResponse}. */
-    private static byte[] fieldStart(int contentBytes) {
-        byte[] start = new byte[1 + CodedOutputStream.computeUInt32SizeNoTag(contentBytes)];
-        CodedOutputStream encoded = CodedOutputStream.newInstance(start);
-        try {
-            encoded.writeTag(RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-            encoded.writeUInt32NoTag(contentBytes);
-        } catch (IOException e) {
-            throw new IllegalStateException("the start of a field is longer than computed", e);
-        }
-        return start;
-    }
-
-    /** Encodes the next pairs. Returns false if they were the last ones. */
-    private boolean read(ByteArrayOutputStream part) throws IOException {
-        CodedOutputStream encoded = CodedOutputStream.newInstance(part);
-        for (int size = 0; size < PART_BYTES; size = encoded.getTotalBytesWritten()) {
+    /** Returns the next pairs. Only the last part has the other fields. */
+    private RangeResponse read() {
+        RangeResponse.Builder part = RangeResponse.newBuilder();
+        int size = 0;
+        while (size < PART_BYTES) {
             KeyValue kv = scan.next();
             if (kv == null) {
-                last.writeTo(encoded);
-                encoded.flush();
-                return false;
+                return part.mergeFrom(last).build();
             }
-            encode(kv).writeTo(encoded);
+            var pair = ResponseEncoder.keyValue(kv);
+            part.addKvs(pair);
+            size += CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, pair);
         }
-        encoded.flush();
-        return true;
+        return part.build();
     }
 
     private void end(IncomingCall call, Status status) {
