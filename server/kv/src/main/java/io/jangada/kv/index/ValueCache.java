@@ -1,5 +1,6 @@
 package io.jangada.kv.index;
 
+import org.jspecify.annotations.Nullable;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Scheduler;
@@ -8,7 +9,7 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * The values that clients have read recently. A value leaves with its version, or if it is not read for some time.
+ * The values that clients have read recently. A value leaves if it is replaced, compacted or unused for some time.
  * RocksDB's own cache of values would keep deleted ones, and never shrink. Thread-safe.
  */
 public final class ValueCache {
@@ -46,9 +47,7 @@ public final class ValueCache {
         return value;
     }
 
-    public void remove(Row row) {
-        values.invalidate(row);
-    }
+    public void remove(@Nullable Row row) { if (row != null) { values.invalidate(row); } }
 
     /** Limits the memory, which is none at first. Only for the applying thread. */
     public void limit(long bytes) {

@@ -16,7 +16,7 @@ public interface State {
         return row.with(valueOf(row));
     }
 
-    /** Returns a version for a client. Unlike a backup or a hash, clients often read the same one again. */
+    /** Returns a version for a range. Unlike a watch, a backup or a hash, ranges often read the same one again. */
     default KeyValue cachedKeyValue(Row row) {
         return keyValue(row);
     }

@@ -120,6 +120,9 @@ public final class Views {
         try (View before = acquireOpen()) {
             synchronized (lock) {
                 Index index = commands.writeTo(engine, appliedIndex, appliedTerm);
+                for (long at = before.index().log().end(); at < index.log().end(); at++) {
+                    values().remove(index.log().get(at).replaced());
+                }
                 long added = index.addedBytes() - before.index().addedBytes();
                 // Only the applying thread changes the index, so a compaction leaves this step to it.
                 index.removeBefore(removedBefore, FREED_PER_BATCH + 2 * added);

@@ -73,8 +73,8 @@ final class Subscribers {
             Row replaced = replacedBy(row, oldest);
             events.add(new WatchEvent(
                     row.isDeletion(),
-                    state.cachedKeyValue(row),
-                    replaced == null ? null : state.cachedKeyValue(replaced)));
+                    state.keyValue(row),
+                    replaced == null ? null : state.keyValue(replaced)));
         }
         Run run = new Run(rows, rows.get(0).mod() <= oldest, new WatchBatch(Collections.unmodifiableList(events), 0));
         recent = new WeakReference<>(run);
