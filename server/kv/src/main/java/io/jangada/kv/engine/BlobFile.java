@@ -60,17 +60,17 @@ record BlobFile(Path path, long totalBytes, long garbageBytes) {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
             long left = Files.size(file) - HEADER_BYTES - FOOTER_BYTES;
             require(file, left >= 0 && Arrays.equals(in.readNBytes(HEADER_BYTES), HEADER));
-            while (left > 0) {
+            ByteBuffer data = ByteBuffer.allocate(0);
+while (left > 0) {
                 ByteBuffer header = take(in, RECORD_HEADER_BYTES);
                 require(file, header.getInt(CHECKED_HEADER_BYTES) == checksum(header, CHECKED_HEADER_BYTES));
                 long bytes = header.getLong(0) + header.getLong(Long.BYTES);
                 left -= RECORD_HEADER_BYTES + bytes;
                 require(file, left >= 0);
-                ByteBuffer data = take(in, Math.toIntExact(bytes));
-                require(file, header.getInt(CHECKED_HEADER_BYTES + Integer.BYTES) == checksum(data, data.limit()));
-                byte[] key = new byte[(int) header.getLong(0)];
-                data.get(key);
-                keys.accept(key);
+                data = bytes > data.capacity() ? ByteBuffer.allocate(Math.toIntExact(bytes)) : data;
+int length = in.readNBytes(data.array(), 0, (int) bytes);
+                require(file, header.getInt(CHECKED_HEADER_BYTES + Integer.BYTES) == checksum(data, length));
+keys.accept(Arrays.copyOf(data.array(), (int) header.getLong(0)));
             }
             ByteBuffer footer = take(in, FOOTER_BYTES);
             int checked = FOOTER_BYTES - Integer.BYTES;
@@ -88,7 +88,7 @@ record BlobFile(Path path, long totalBytes, long garbageBytes) {
     /** Returns CRC-32C with the mask that RocksDB applies. */
     private static int checksum(ByteBuffer data, int bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(data.slice(0, bytes));
+        crc.update(data.array(), 0, bytes);
         return Integer.rotateRight((int) crc.getValue(), 15) + 0xA282_EAD8;
     }
 
