@@ -47,7 +47,8 @@ public final class ValueCache {
         return value;
     }
 
-    public void remove(@Nullable Row row) { if (row != null) { values.invalidate(row); } }
+    public void remove(@Nullable Row row) { // Caffeine allocates several objects to remove a key, also an absent one.
+if (row != null && values.asMap().containsKey(row)) { values.invalidate(row); } }
 
     /** Limits the memory, which is none at first. Only for the applying thread. */
     public void limit(long bytes) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Draft implements State {
     private final View base;
     /** The value of each new row, in the order of the log. */
-    private final List<Source> values = new ArrayList<>();
+    private final List<Source> values = new ArrayList<>(1);
 
     private Index index;
 

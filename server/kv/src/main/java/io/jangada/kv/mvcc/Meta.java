@@ -46,7 +46,7 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
 
     /** Returns the same state with a later applied entry that changed nothing else. Term 0 means unknown. */
     Meta applied(long index, long term) {
-        if (term == 0 && index == appliedIndex) {
+        if (index == appliedIndex && (term == 0 || term == knownTerm())) {
             return this;
         }
         return new Meta(index, term > 0 ? term : appliedTerm, term > 0, revision, compactRevision);

@@ -136,7 +136,7 @@ public final class RangeRead {
     }
 
     private KvResponse.Range inKeyOrder(long currentRevision, LongConsumer sizeListener) {
-        List<Row> rows = new ArrayList<>();
+        List<Row> rows = new ArrayList<>(1);
         RowCursor versions = open();
         Row row = next(versions, sizeListener);
         for (; row != null && rows.size() < limit(); row = next(versions, sizeListener)) {

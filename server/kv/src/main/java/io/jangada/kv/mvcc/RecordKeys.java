@@ -47,6 +47,7 @@ public final class RecordKeys {
     private static final int PERIOD_BYTES = 9;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private RecordKeys() {}
 
@@ -242,7 +243,7 @@ public final class RecordKeys {
     }
 
     static void putInt(byte[] out, int at, int number) {
-        ByteBuffer.wrap(out).putInt(at, number);
+        INTS.set(out, at, number);
     }
 
     static long getLong(byte[] in, int at) {
@@ -250,6 +251,6 @@ public final class RecordKeys {
     }
 
     static int getInt(byte[] in, int at) {
-        return ByteBuffer.wrap(in).getInt(at);
+        return (int) INTS.get(in, at);
     }
 }

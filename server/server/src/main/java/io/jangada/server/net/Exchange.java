@@ -35,7 +35,7 @@ public abstract class Exchange {
     /** A percent sign that begins no escape stands for itself. Netty's decoder would throw an exception. */
     private static final Pattern LONE_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
 
-    private final Map<String, String> commonHeaders = new LinkedHashMap<>(0);
+    private Map<String, String> commonHeaders = Map.of();
     private final Charge charge;
     private final ConnectionParts connection;
     private @Nullable CompletionStage<?> pending;
@@ -167,7 +167,8 @@ public abstract class Exchange {
 
     /** Adds a header to the response, whatever it will be. */
     public final void addHeader(String name, String value) {
-        commonHeaders.put(name, value);
+        commonHeaders = new LinkedHashMap<>(commonHeaders);
+commonHeaders.put(name, value);
     }
 
     public final String path() {
