@@ -110,6 +110,8 @@ final class RocksTuning implements AutoCloseable {
         Properties properties = new Properties();
         properties.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
         properties.setProperty("uncache_aggressiveness", "300");
+        // Rows and values are appended to their sections, so the search for a new key starts at the previous one.
+        properties.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:2");
         try (DBOptions database = new DBOptions();
                 ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties)) {
             return new Options(database, family);
