@@ -82,8 +82,8 @@ public final class KvCommands {
             throw new IllegalArgumentException("a range request outside a transaction must be read, not proposed");
         }
         return CommandWriter.encode(out -> {
-        out.octet(FORMAT);
-        request(out, writeRequest, 0);
+            out.octet(FORMAT);
+            request(out, writeRequest, 0);
         });
     }
 

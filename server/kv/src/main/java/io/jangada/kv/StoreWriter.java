@@ -164,7 +164,7 @@ final class StoreWriter {
             leases.changed(commands.leases(), commands.postponesLeases());
             dropBatch();
             failed = false;
- generations.current().compaction().removeBefore(commands.meta().compactRevision());
+            generations.current().compaction().removeBefore(commands.meta().compactRevision());
             limitCache();
             watches.changed();
         }

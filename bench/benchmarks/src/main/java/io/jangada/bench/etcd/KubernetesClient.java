@@ -50,13 +50,18 @@ final class KubernetesClient {
         return Load.Result.of(
                 switch (load) {
                     case UPDATE, UPDATE_1 -> new WatchedUpdates(client, keys, load.clients, time, true).await();
-                    case GET, GET_1 -> repeat(() -> get(ThreadLocalRandom.current().nextInt(keys.count())), load, time);
+                    case GET, GET_1 ->
+                        repeat(() -> get(ThreadLocalRandom.current().nextInt(keys.count())), load, time);
                     case LIST -> repeat(this::list, load, time);
                     case PAGE -> repeat(this::randomPage, load, time);
                     case COUNT -> repeat(this::count, load, time);
                     case FIRST_PAGE -> repeat(() -> page(KubernetesKeys.START, 0, 1, 0), load, time);
-                    case LEASE -> RenewalLoad.run(client.leader(), load.clients, renewal -> ClosedLoop.timed(renewal, load.clients, time));
- case SMALL_PUT -> smallPuts(load, time);
+                    case LEASE ->
+                        RenewalLoad.run(
+                                client.leader(),
+                                load.clients,
+                                renewal -> ClosedLoop.timed(renewal, load.clients, time));
+                    case SMALL_PUT -> smallPuts(load, time);
                 });
     }
 
@@ -84,7 +89,11 @@ final class KubernetesClient {
 
     /** Gives a key a new value. Only one put of each key may be in flight. */
     CompletableFuture<?> put(int number) {
-        return client.leader().call(EtcdRequest.PUT_PATH, EtcdRequest.put(KubernetesKeys.key(number), keys.nextValue(number)), PutResponse.parser())
+        return client.leader()
+                .call(
+                        EtcdRequest.PUT_PATH,
+                        EtcdRequest.put(KubernetesKeys.key(number), keys.nextValue(number)),
+                        PutResponse.parser())
                 .thenAccept(answer -> keys.written(number, answer.getHeader().getRevision()));
     }
 

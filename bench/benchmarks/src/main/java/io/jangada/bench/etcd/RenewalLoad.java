@@ -1,6 +1,5 @@
 package io.jangada.bench.etcd;
 
-import java.util.function.Function;
 import io.jangada.cli.load.ClosedLoop;
 import io.jangada.cli.load.Latencies;
 import io.jangada.etcd.rpc.LeaseGrantRequest;
@@ -8,10 +7,10 @@ import io.jangada.etcd.rpc.LeaseGrantResponse;
 import io.jangada.etcd.rpc.LeaseKeepAliveRequest;
 import io.jangada.etcd.rpc.LeaseKeepAliveResponse;
 import io.jangada.etcd.rpc.LeaseRevokeRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** One lease with its own stream, on which one renewal is in progress. */
 final class RenewalLoad {
@@ -29,7 +28,8 @@ final class RenewalLoad {
     }
 
     /** Grants this number of leases, renews them in a closed loop, and revokes them. */
-    static Latencies.Summary run(GrpcConnection server, int leases, Function<ClosedLoop.Target, ClosedLoop> loop) throws InterruptedException {
+    static Latencies.Summary run(GrpcConnection server, int leases, Function<ClosedLoop.Target, ClosedLoop> loop)
+            throws InterruptedException {
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
         List<RenewalLoad> all = new ArrayList<>();
@@ -43,8 +43,8 @@ final class RenewalLoad {
                         leases,
                         leases)
                 .await();
-        Latencies.Summary summary = loop.apply((sender, number) -> all.get(sender).renew())
-                .await();
+        Latencies.Summary summary =
+                loop.apply((sender, number) -> all.get(sender).renew()).await();
         ClosedLoop.counted((sender, number) -> all.get(sender).revoke(server), leases, leases)
                 .await();
         return summary;

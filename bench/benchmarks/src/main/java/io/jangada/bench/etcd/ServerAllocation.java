@@ -6,7 +6,6 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads how many bytes a running server has allocated on its heap. */
@@ -25,8 +24,11 @@ final class ServerAllocation {
     static double metric(String clientUrl, String name) throws IOException {
         URLConnection connection = URI.create(clientUrl + "/metrics").toURL().openConnection(Proxy.NO_PROXY);
         connection.setReadTimeout(TIMEOUT_MILLIS);
-        return Pattern.compile("(?m)^" + name + "\\b.* (\\S+)$").matcher(text(connection.getInputStream())).results()
-                .mapToDouble(sample -> Double.parseDouble(sample.group(1))).sum();
+        return Pattern.compile("(?m)^" + name + "\\b.* (\\S+)$")
+                .matcher(text(connection.getInputStream()))
+                .results()
+                .mapToDouble(sample -> Double.parseDouble(sample.group(1)))
+                .sum();
     }
 
     /** Reads a thread dump, so the server needs no agent or option. Returns 0 if the dump is not available. */

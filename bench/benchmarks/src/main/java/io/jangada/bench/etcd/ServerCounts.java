@@ -1,22 +1,22 @@
 package io.jangada.bench.etcd;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import io.jangada.bench.BenchFolder;
-import io.jangada.cli.load.ClosedLoop;
-import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import java.util.Properties;
-import java.io.StringReader;
-import java.util.function.ToDoubleFunction;
 import io.jangada.bench.measure.Counters;
 import io.jangada.bench.measure.Load;
 import io.jangada.bench.measure.Processes;
 import io.jangada.bench.report.Table;
+import io.jangada.cli.load.ClosedLoop;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the work of the server of Jangada for fixed numbers of requests. */
 public record ServerCounts(ServerProgram server, int members) {
@@ -35,7 +35,8 @@ public record ServerCounts(ServerProgram server, int members) {
     /** Counts the work for a put, a get, a lease renewal and a page. */
     public Table ofRequests(Path parent) throws IOException, InterruptedException {
         server.version();
-        List<String> command = new ArrayList<>(new ServerProgram(server.title(), server.program(), REPEATABLE).withDefaults());
+        List<String> command =
+                new ArrayList<>(new ServerProgram(server.title(), server.program(), REPEATABLE).withDefaults());
         command.addAll(FEW_HEARTBEATS);
         Path folder = BenchFolder.begin(parent);
         try (EtcdCluster cluster = EtcdCluster.start(command, members, folder)) {
@@ -55,13 +56,15 @@ public record ServerCounts(ServerProgram server, int members) {
         client.createKeys();
         Map<String, Processes.Execution> loads = new LinkedHashMap<>();
         loads.put("get", oneAtATime(KEYS, (sender, number) -> client.get((int) number)));
-        
+
         loads.put("put", oneAtATime(KEYS, (sender, number) -> client.put((int) number)));
-        loads.put("renewal, 32 in flight", () -> Load.Result.of(
-                RenewalLoad.run(etcd.leader(), LEASES, renewal -> ClosedLoop.counted(renewal, LEASES, 500 * LEASES))));
+        loads.put(
+                "renewal, 32 in flight",
+                () -> Load.Result.of(RenewalLoad.run(
+                        etcd.leader(), LEASES, renewal -> ClosedLoop.counted(renewal, LEASES, 500 * LEASES))));
         // Pages come last: their threads end after a pause, and the allocations of an ended thread are not counted.
-loads.put("page", oneAtATime(100, (sender, number) -> client.randomPage()));
-return loads;
+        loads.put("page", oneAtATime(100, (sender, number) -> client.randomPage()));
+        return loads;
     }
 
     private static Processes.Execution oneAtATime(int count, ClosedLoop.Target request) {
@@ -69,16 +72,21 @@ return loads;
     }
 
     /** The counts of bytecodes and of messages leave additional work in the servers, so they come last. */
-    private static List<List<@Nullable Object>> count(EtcdCluster cluster, Map<String, Processes.Execution> loads, Counters counters)
+    private static List<List<@Nullable Object>> count(
+            EtcdCluster cluster, Map<String, Processes.Execution> loads, Counters counters)
             throws IOException, InterruptedException {
         Map<Processes.Execution, List<@Nullable Object>> rows = new LinkedHashMap<>();
         for (Map.Entry<String, Processes.Execution> named : loads.entrySet()) {
             Processes.Execution load = named.getValue();
             load.run();
-            rows.put(load, Arrays.asList(named.getKey(), counters.allocatedBytes(load), counters.systemCalls(load), null, null));
+            rows.put(
+                    load,
+                    Arrays.asList(
+                            named.getKey(), counters.allocatedBytes(load), counters.systemCalls(load), null, null));
         }
         for (var row : rows.entrySet()) {
-            row.getValue().set(3, counters.bytecodes(row.getKey()).values().stream().reduce(0.0, Double::sum));
+            row.getValue()
+                    .set(3, counters.bytecodes(row.getKey()).values().stream().reduce(0.0, Double::sum));
         }
         for (var row : rows.entrySet()) {
             double before = cluster.receivedMessages();
@@ -96,7 +104,11 @@ return loads;
             KubernetesClient client = new KubernetesClient(cluster.client(), new KubernetesKeys(KEYS, VALUE_BYTES));
             client.put(0).join();
             List<@Nullable Object> start = jvmCounts("first put", cluster.process(0));
-            ClosedLoop.counted((sender, number) -> client.put((int) (number * FIRST_CLIENTS + sender) % KEYS), FIRST_CLIENTS, FIRST_PUTS).await();
+            ClosedLoop.counted(
+                            (sender, number) -> client.put((int) (number * FIRST_CLIENTS + sender) % KEYS),
+                            FIRST_CLIENTS,
+                            FIRST_PUTS)
+                    .await();
             cluster.client().compactions().start(Compactions.NO_WATCH);
             cluster.client().compactions().await();
             return new Table(

@@ -1,7 +1,5 @@
 package io.jangada.bench.group;
 
-import org.jspecify.annotations.Nullable;
-import io.jangada.bench.etcd.ServerCounts;
 import io.jangada.RaftHost;
 import io.jangada.bench.etcd.ArchiveCost;
 import io.jangada.bench.etcd.EtcdRequest;
@@ -12,6 +10,7 @@ import io.jangada.bench.etcd.KubernetesRun;
 import io.jangada.bench.etcd.KubernetesTables;
 import io.jangada.bench.etcd.LargeStore;
 import io.jangada.bench.etcd.RestoreCost;
+import io.jangada.bench.etcd.ServerCounts;
 import io.jangada.bench.etcd.ServerProgram;
 import io.jangada.bench.etcd.SteadyState;
 import io.jangada.bench.measure.Medians;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -65,7 +65,7 @@ public final class ComparisonBench extends ReportCommand {
             split = ",",
             description = "The loads to measure (default: all except follower, remote, idle, steady, footprint, large,"
                     + " archive, restore and counters). For libraries: closed, and open, which includes closed. For"
- + " Jangada: follower and remote. With --groups: closed and idle. For servers: put, range, txn;"
+                    + " Jangada: follower and remote. With --groups: closed and idle. For servers: put, range, txn;"
                     + " kubernetes, which is"
                     + " update, update-1, get, get-1, list, page, count, first-page, lease and small-put; steady;"
                     + " footprint; large, archive, restore and counters, which measure only Jangada.")
@@ -121,7 +121,10 @@ public final class ComparisonBench extends ReportCommand {
             description = "Time between the compactions of the load steady (default: ${DEFAULT-VALUE}).")
     private int compactSeconds;
 
-    @Option(names = "--server", paramLabel = "FILE", description = "The program bin/etcd of another build of Jangada, to measure instead of this one.")
+    @Option(
+            names = "--server",
+            paramLabel = "FILE",
+            description = "The program bin/etcd of another build of Jangada, to measure instead of this one.")
     private @Nullable String otherServer;
 
     private ComparisonBench() {
@@ -250,7 +253,8 @@ public final class ComparisonBench extends ReportCommand {
     }
 
     private boolean measuresSizes() {
-        return Stream.of(Part.FOOTPRINT, Part.COUNTERS, Part.LARGE, Part.ARCHIVE, Part.RESTORE).anyMatch(selected::contains);
+        return Stream.of(Part.FOOTPRINT, Part.COUNTERS, Part.LARGE, Part.ARCHIVE, Part.RESTORE)
+                .anyMatch(selected::contains);
     }
 
     private List<Table> measureSizes() throws InterruptedException {
@@ -375,6 +379,6 @@ public final class ComparisonBench extends ReportCommand {
         ServerProgram own = ServerProgram.jangada(heapMebibytes()
                 .map(heap -> "-Xmx" + heap + "m")
                 .orElse(needed > SERVER_HEAP_MEBIBYTES ? "-Xmx" + needed + "m" : ""));
- return otherServer == null ? own : new ServerProgram(own.title(), otherServer, own.javaOptions());
+        return otherServer == null ? own : new ServerProgram(own.title(), otherServer, own.javaOptions());
     }
 }

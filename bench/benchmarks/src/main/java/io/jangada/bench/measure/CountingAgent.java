@@ -72,18 +72,18 @@ public final class CountingAgent implements ClassFileTransformer {
     }
 
     /** Omits the classes that Java cannot redefine, such as those that name a missing library. */
-private static void instrument(Instrumentation jvm, Class<?>[] classes) throws UnmodifiableClassException {
-try {
-jvm.retransformClasses(classes);
-} catch (LinkageError | InternalError | UnsupportedOperationException e) {
-if (classes.length > 1) {
-instrument(jvm, Arrays.copyOf(classes, classes.length / 2));
-instrument(jvm, Arrays.copyOfRange(classes, classes.length / 2, classes.length));
-}
-}
-}
+    private static void instrument(Instrumentation jvm, Class<?>[] classes) throws UnmodifiableClassException {
+        try {
+            jvm.retransformClasses(classes);
+        } catch (LinkageError | InternalError | UnsupportedOperationException e) {
+            if (classes.length > 1) {
+                instrument(jvm, Arrays.copyOf(classes, classes.length / 2));
+                instrument(jvm, Arrays.copyOfRange(classes, classes.length / 2, classes.length));
+            }
+        }
+    }
 
-public static void count(int method, int bytecodes) {
+    public static void count(int method, int bytecodes) {
         COUNTS[method] += bytecodes;
     }
 

@@ -96,15 +96,15 @@ public final class Effects {
      */
     public record Refused(long requestId, Refusal reason, NodeId leader) {}
 
-/** The lists that most steps leave empty. */
-private static final class Rare {
-final List<Reading> readings = new ArrayList<>();
-final List<Refused> refused = new ArrayList<>();
-final List<String> warnings = new ArrayList<>();
-final List<SnapshotRequest> stageChunks = new ArrayList<>();
-final List<ChangeRefused> changesRefused = new ArrayList<>();
-final List<TransferEnded> transfersEnded = new ArrayList<>();
-}
+    /** The lists that most steps leave empty. */
+    private static final class Rare {
+        final List<Reading> readings = new ArrayList<>();
+        final List<Refused> refused = new ArrayList<>();
+        final List<String> warnings = new ArrayList<>();
+        final List<SnapshotRequest> stageChunks = new ArrayList<>();
+        final List<ChangeRefused> changesRefused = new ArrayList<>();
+        final List<TransferEnded> transfersEnded = new ArrayList<>();
+    }
 
     private final List<Message> messages = new ArrayList<>();
     private final List<Promise> promises = new ArrayList<>();
@@ -115,19 +115,19 @@ final List<TransferEnded> transfersEnded = new ArrayList<>();
     private @Nullable String stop;
     private @Nullable WriteBatch write;
     private long applyTo;
-private @Nullable Rare rare;
+    private @Nullable Rare rare;
 
-private Rare rare() {
-if (rare == null) {
-rare = new Rare();
-}
-return rare;
-}
+    private Rare rare() {
+        if (rare == null) {
+            rare = new Rare();
+        }
+        return rare;
+    }
 
-/** Returns true only if all lists except messages, promises, appended proposals and ready reads are empty. */
-public boolean isRoutine() {
-return rare == null;
-}
+    /** Returns true only if all lists except messages, promises, appended proposals and ready reads are empty. */
+    public boolean isRoutine() {
+        return rare == null;
+    }
 
     public void write(WriteBatch batch) {
         if (write != null) {
@@ -232,8 +232,13 @@ return rare == null;
     }
 
     private <T extends Reading> List<T> readings(Class<T> kind) {
-return rare == null || rare.readings.isEmpty() ? List.of() : rare.readings.stream().filter(kind::isInstance).map(kind::cast).toList();
-}
+        return rare == null || rare.readings.isEmpty()
+                ? List.of()
+                : rare.readings.stream()
+                        .filter(kind::isInstance)
+                        .map(kind::cast)
+                        .toList();
+    }
 
     public List<Appended> appended() {
         return appended;
@@ -284,9 +289,16 @@ return rare == null || rare.readings.isEmpty() ? List.of() : rare.readings.strea
     }
 
     public void clear() {
-if (rare != null) {
-List.of(rare.readings, rare.refused, rare.warnings, rare.stageChunks, rare.changesRefused, rare.transfersEnded).forEach(List::clear);
-}
+        if (rare != null) {
+            List.of(
+                            rare.readings,
+                            rare.refused,
+                            rare.warnings,
+                            rare.stageChunks,
+                            rare.changesRefused,
+                            rare.transfersEnded)
+                    .forEach(List::clear);
+        }
         install = null;
         membership = null;
         stop = null;

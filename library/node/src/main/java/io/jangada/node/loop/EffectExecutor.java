@@ -136,15 +136,16 @@ public final class EffectExecutor<R> {
         if (write != null) {
             journal.submit(write, outbox);
         }
-        for (int i = 0; i < effects.messages().size(); i++) { send(effects.messages().get(i));
+        for (int i = 0; i < effects.messages().size(); i++) {
+            send(effects.messages().get(i));
         }
         for (int i = 0; i < effects.promises().size(); i++) {
-var promise = effects.promises().get(i);
+            var promise = effects.promises().get(i);
             // The receiver is the replica that has asked, even if another one replaces it before the write ends.
             deferred.add(new Effects.Promise(complete(promise.message()), promise.afterSequence()));
         }
         for (int i = 0; i < effects.appended().size(); i++) {
-var position = effects.appended().get(i);
+            var position = effects.appended().get(i);
             requests.proposals().appended(position, passedToApplier);
             requests.changes().appended(position);
         }
@@ -159,31 +160,34 @@ var position = effects.appended().get(i);
         if (effects.applyTo() > passedToApplier) {
             passToApplier(effects.applyTo());
         }
-for (int i = 0; i < effects.readReady().size(); i++) {
-requests.reads().confirmed(effects.readReady().get(i));
-}
-passReachedRequests();
-if (!effects.isRoutine()) {
-executeRare(effects, nowNanos);
-}
+        for (int i = 0; i < effects.readReady().size(); i++) {
+            requests.reads().confirmed(effects.readReady().get(i));
+        }
+        passReachedRequests();
+        if (!effects.isRoutine()) {
+            executeRare(effects, nowNanos);
+        }
         if (effects.membership() != null || (identityIsUncommitted && effects.applyTo() > 0)) {
             connectToMembers();
         }
     }
 
     private void executeRare(Effects effects, long nowNanos) {
-        effects.loads().forEach(background::load); effects.repairReads().forEach(background::readForRepair);
+        effects.loads().forEach(background::load);
+        effects.repairReads().forEach(background::readForRepair);
         for (var chunk : effects.readChunks()) {
             if (!checks.holds(chunk)) {
                 background.readChunk(chunk);
             }
         }
         effects.stageChunks().forEach(chunk -> background.stageChunk(chunk, applier.isWitness()));
-    effects.refused().forEach(refused -> requests.refused(refused, nowNanos));
-effects.changesRefused().forEach(refused -> requests.changes().refused(refused, nowNanos));
-effects.transfersEnded().forEach(ended -> requests.transfers().ended(ended, raft.status()));
-effects.warnings().forEach(warning -> LOG.warn(inGroup("node {}: {}"), raft.status().self(), warning));
-}
+        effects.refused().forEach(refused -> requests.refused(refused, nowNanos));
+        effects.changesRefused().forEach(refused -> requests.changes().refused(refused, nowNanos));
+        effects.transfersEnded().forEach(ended -> requests.transfers().ended(ended, raft.status()));
+        effects.warnings()
+                .forEach(warning ->
+                        LOG.warn(inGroup("node {}: {}"), raft.status().self(), warning));
+    }
 
     /** Runs the comparisons. Returns the time of the next call. */
     long runChecks(NodeLoop<R> loop, long nowNanos) {

@@ -47,8 +47,8 @@ public final class AuthRecords {
     /** Encodes the settings without the key for tokens, which has a record of its own. */
     public static byte[] encode(Settings settings) {
         return CommandWriter.encode(out -> {
-        out.octet(settings.enabled() ? ENABLED : 0);
-        out.number(settings.revision());
+            out.octet(settings.enabled() ? ENABLED : 0);
+            out.number(settings.revision());
         });
     }
 
@@ -61,10 +61,10 @@ public final class AuthRecords {
     /** Encodes a user without the name, which is part of the record's key. */
     public static byte[] encode(User user) {
         return CommandWriter.encode(out -> {
-        out.bytes(Bytes.of(user.passwordHash()));
-        out.number(user.since());
-        out.number(user.roles().size());
-        user.roles().forEach(role -> out.bytes(Bytes.of(role)));
+            out.bytes(Bytes.of(user.passwordHash()));
+            out.number(user.since());
+            out.number(user.roles().size());
+            user.roles().forEach(role -> out.bytes(Bytes.of(role)));
         });
     }
 
@@ -84,8 +84,8 @@ public final class AuthRecords {
     /** Encodes the permissions of a role. */
     public static byte[] encode(Role role) {
         return CommandWriter.encode(out -> {
-        out.number(role.permissions().size());
-        role.permissions().forEach(permission -> write(out, permission));
+            out.number(role.permissions().size());
+            role.permissions().forEach(permission -> write(out, permission));
         });
     }
 

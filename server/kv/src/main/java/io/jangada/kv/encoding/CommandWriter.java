@@ -1,14 +1,14 @@
 package io.jangada.kv.encoding;
 
+import io.jangada.kv.model.Bytes;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import io.jangada.kv.model.Bytes;
-import java.util.Arrays;
 
 /** Writes the fields of an encoded command. */
 public final class CommandWriter {
     /** Null while the fields are only measured. */
     private byte @Nullable [] buffer;
+
     private int length;
 
     private CommandWriter() {}

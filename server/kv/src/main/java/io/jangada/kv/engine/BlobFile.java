@@ -61,16 +61,16 @@ record BlobFile(Path path, long totalBytes, long garbageBytes) {
             long left = Files.size(file) - HEADER_BYTES - FOOTER_BYTES;
             require(file, left >= 0 && Arrays.equals(in.readNBytes(HEADER_BYTES), HEADER));
             ByteBuffer data = ByteBuffer.allocate(0);
-while (left > 0) {
+            while (left > 0) {
                 ByteBuffer header = take(in, RECORD_HEADER_BYTES);
                 require(file, header.getInt(CHECKED_HEADER_BYTES) == checksum(header, CHECKED_HEADER_BYTES));
                 long bytes = header.getLong(0) + header.getLong(Long.BYTES);
                 left -= RECORD_HEADER_BYTES + bytes;
                 require(file, left >= 0);
                 data = bytes > data.capacity() ? ByteBuffer.allocate(Math.toIntExact(bytes)) : data;
-int length = in.readNBytes(data.array(), 0, (int) bytes);
+                int length = in.readNBytes(data.array(), 0, (int) bytes);
                 require(file, header.getInt(CHECKED_HEADER_BYTES + Integer.BYTES) == checksum(data, length));
-keys.accept(Arrays.copyOf(data.array(), (int) header.getLong(0)));
+                keys.accept(Arrays.copyOf(data.array(), (int) header.getLong(0)));
             }
             ByteBuffer footer = take(in, FOOTER_BYTES);
             int checked = FOOTER_BYTES - Integer.BYTES;

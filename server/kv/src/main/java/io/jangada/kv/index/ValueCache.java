@@ -1,12 +1,12 @@
 package io.jangada.kv.index;
 
-import org.jspecify.annotations.Nullable;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Scheduler;
 import io.jangada.kv.model.Bytes;
 import java.time.Duration;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The values that clients have read recently. A value leaves if it is replaced, compacted or unused for some time.
@@ -48,7 +48,10 @@ public final class ValueCache {
     }
 
     public void remove(@Nullable Row row) { // Caffeine allocates several objects to remove a key, also an absent one.
-if (row != null && values.asMap().containsKey(row)) { values.invalidate(row); } }
+        if (row != null && values.asMap().containsKey(row)) {
+            values.invalidate(row);
+        }
+    }
 
     /** Limits the memory, which is none at first. Only for the applying thread. */
     public void limit(long bytes) {

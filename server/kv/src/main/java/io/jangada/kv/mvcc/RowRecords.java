@@ -24,16 +24,16 @@ final class RowRecords {
     /** Adds the record of a row to a batch, and returns its size. */
     static int put(Batch batch, Row row) {
         byte[] record = CommandWriter.encode(out -> {
-        out.octet(row.isDeletion() ? DELETION : 0);
-        if (!row.isDeletion()) {
-            out.number(row.slot());
-            out.number(row.mod() - row.create());
-            out.number(row.version());
-            out.number(row.lease());
-            out.number(row.valueBytes());
-        }
-        out.bytes(row.key());
-});
+            out.octet(row.isDeletion() ? DELETION : 0);
+            if (!row.isDeletion()) {
+                out.number(row.slot());
+                out.number(row.mod() - row.create());
+                out.number(row.version());
+                out.number(row.lease());
+                out.number(row.valueBytes());
+            }
+            out.bytes(row.key());
+        });
         byte[] key = RecordKeys.row(row.mod(), row.sub());
         batch.put(key, record);
         return key.length + record.length;

@@ -72,9 +72,7 @@ final class Subscribers {
         for (Row row : rows) {
             Row replaced = replacedBy(row, oldest);
             events.add(new WatchEvent(
-                    row.isDeletion(),
-                    state.keyValue(row),
-                    replaced == null ? null : state.keyValue(replaced)));
+                    row.isDeletion(), state.keyValue(row), replaced == null ? null : state.keyValue(replaced)));
         }
         Run run = new Run(rows, rows.get(0).mod() <= oldest, new WatchBatch(Collections.unmodifiableList(events), 0));
         recent = new WeakReference<>(run);

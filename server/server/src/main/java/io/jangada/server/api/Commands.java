@@ -126,11 +126,13 @@ final class Commands {
         }
         CompletableFuture<Void> readable;
         if (command.length > MAX_OLD_COMMAND_BYTES) {
-            readable = features.require(ClusterFeature.LARGE_COMMANDS, ServerError.REQUEST_TOO_LARGE, deadlineNanos, timer);
+            readable = features.require(
+                    ClusterFeature.LARGE_COMMANDS, ServerError.REQUEST_TOO_LARGE, deadlineNanos, timer);
         } else if (request.content() instanceof LeaseGrantRequest || request.content() instanceof LeaseRevokeRequest) {
             readable = features.require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, deadlineNanos, timer);
         } else if (request.content() instanceof AlarmChangeRequest) {
-            readable = features.require(ClusterFeature.ALARMS, ServerError.OLD_MEMBERS_WITHOUT_ALARMS, deadlineNanos, timer);
+            readable = features.require(
+                    ClusterFeature.ALARMS, ServerError.OLD_MEMBERS_WITHOUT_ALARMS, deadlineNanos, timer);
         } else {
             return quota.propose(request, command, deadlineNanos, timer);
         }

@@ -1,17 +1,16 @@
 package io.jangada.server.api;
 
-import java.util.ArrayDeque;
-import io.jangada.server.cluster.ClusterFeature;
-import java.util.Collection;
-import java.util.Deque;
-import io.jangada.server.cluster.FeatureWait;
-import io.jangada.server.net.ServerError;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseRenewRequest;
+import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.FeatureWait;
+import io.jangada.server.net.ServerError;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,16 +39,16 @@ final class LeaseRenewals {
 
     private final ClusterRequests<KvResponse> requests;
     private final FeatureWait features;
-private final Duration timeout;
-    
+    private final Duration timeout;
+
     /** The renewals of the next commands, by the ID of their lease. */
     private final Deque<Map<Long, CompletableFuture<Renewal>>> waiting = new ArrayDeque<>();
 
     private boolean busy;
 
     LeaseRenewals(ClusterRequests<KvResponse> requests, FeatureWait features, Duration timeout) {
- this.requests = requests;
- this.features = features;
+        this.requests = requests;
+        this.features = features;
         this.timeout = timeout;
     }
 
@@ -81,7 +80,8 @@ private final Duration timeout;
     private void send(ScheduledExecutorService timer) {
         Map<Long, CompletableFuture<Renewal>> batch = take();
         if (batch == null) {
- return; }
+            return;
+        }
         AtomicBoolean followed = new AtomicBoolean();
         Runnable sendNext = () -> {
             if (!followed.getAndSet(true)) {
@@ -91,12 +91,13 @@ private final Duration timeout;
         Future<?> late = timer.schedule(sendNext, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         // The first stage also turns an exception of the second into a failure, which the clients then receive.
         features.require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, System.nanoTime() + timeout.toNanos(), timer)
-                .thenCompose(available -> propose(KvCommands.encode(new LeaseRenewRequest(List.copyOf(batch.keySet()))), timer))
+                .thenCompose(available ->
+                        propose(KvCommands.encode(new LeaseRenewRequest(List.copyOf(batch.keySet()))), timer))
                 // In one task of the event loop, the responses share a write to the socket.
                 .whenCompleteAsync(
                         (response, failure) -> {
                             late.cancel(false);
-complete(batch.values(), response, failure);
+                            complete(batch.values(), response, failure);
                             sendNext.run();
                         },
                         timer);
@@ -118,7 +119,9 @@ complete(batch.values(), response, failure);
     }
 
     private static void complete(
-            Collection<CompletableFuture<Renewal>> outcomes, @Nullable KvResponse response, @Nullable Throwable failure) {
+            Collection<CompletableFuture<Renewal>> outcomes,
+            @Nullable KvResponse response,
+            @Nullable Throwable failure) {
         if (response instanceof KvResponse.LeaseRenew renewed) {
             Iterator<Long> ttlSeconds = renewed.ttlSeconds().iterator();
             outcomes.forEach(outcome -> outcome.complete(new Renewal(renewed.revision(), ttlSeconds.next())));

@@ -1,8 +1,8 @@
 package io.jangada.server.command;
 
-import io.jangada.etcd.rpc.CompactionRequest;
 import com.google.protobuf.ByteString;
 import io.jangada.etcd.rpc.ClusterGrpc;
+import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.MemberListRequest;
@@ -49,8 +49,14 @@ public final class TrainingRun {
             KVGrpc.KVBlockingStub client =
                     ServerEndpoint.parse(address, Duration.ofSeconds(20)).kv();
             ByteString key = ByteString.copyFromUtf8("key");
-            client.put(PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[4_096])).build());
-client.compact(CompactionRequest.newBuilder().setRevision(2).setPhysical(true).build());
+            client.put(PutRequest.newBuilder()
+                    .setKey(key)
+                    .setValue(ByteString.copyFrom(new byte[4_096]))
+                    .build());
+            client.compact(CompactionRequest.newBuilder()
+                    .setRevision(2)
+                    .setPhysical(true)
+                    .build());
             client.range(RangeRequest.newBuilder().setKey(key).build());
             MaintenanceGrpc.newBlockingStub(client.getChannel()).status(StatusRequest.getDefaultInstance());
             ClusterGrpc.newBlockingStub(client.getChannel()).memberList(MemberListRequest.getDefaultInstance());

@@ -168,7 +168,7 @@ public abstract class Exchange {
     /** Adds a header to the response, whatever it will be. */
     public final void addHeader(String name, String value) {
         commonHeaders = new LinkedHashMap<>(commonHeaders);
-commonHeaders.put(name, value);
+        commonHeaders.put(name, value);
     }
 
     public final String path() {

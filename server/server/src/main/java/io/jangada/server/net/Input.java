@@ -139,7 +139,11 @@ final class Input extends ChannelDuplexHandler {
             codec.set(Use.REQUESTS, heldBytes);
         }
         // As requests, these bytes would wait for their own memory.
-        codec.set(Use.LASTING, unread.isEmpty() ? 0 : unread.stream().mapToLong(ByteBuf::capacity).sum());
+        codec.set(
+                Use.LASTING,
+                unread.isEmpty()
+                        ? 0
+                        : unread.stream().mapToLong(ByteBuf::capacity).sum());
         channel.config().setAutoRead(unread.isEmpty());
         if (passed) {
             // HTTP/2 then flushes. With TLS, even an empty flush holds memory until the client reads.

@@ -2,17 +2,14 @@ package io.jangada.server.rpc;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
-import io.grpc.Drainable;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Http2Exchange;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.netty.util.AsciiString;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import javax.net.ssl.SSLSession;
@@ -77,7 +74,8 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
         if (length <= Http2Exchange.SMALL_BYTES - MessageReader.PREFIX_BYTES
                 && getMethodDescriptor().getType().serverSendsOneMessage()) {
             counts().sent(length);
-            smallMessage = encode(content, ByteBuffer.allocate(MessageReader.PREFIX_BYTES + length)).array();
+            smallMessage = encode(content, ByteBuffer.allocate(MessageReader.PREFIX_BYTES + length))
+                    .array();
         } else {
             prepare(content).run();
         }

@@ -1,6 +1,5 @@
 package io.jangada.server.rpc;
 
-import java.nio.ByteBuffer;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -13,8 +12,8 @@ import io.jangada.kv.model.KvError;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

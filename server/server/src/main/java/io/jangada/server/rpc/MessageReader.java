@@ -1,6 +1,5 @@
 package io.jangada.server.rpc;
 
-import java.nio.ByteBuffer;
 import io.grpc.Status;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget.Use;
@@ -10,6 +9,7 @@ import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 

@@ -108,7 +108,11 @@ abstract class ServiceCall<Q, A> extends ServerCall<Q, A> implements IncomingCal
 
     /** Runs an action with the service. An exception ends the call. */
     final void pass(Runnable action) {
-        try { run(action); } catch (Throwable e) { run(() -> end(rules.statusOf(getMethodDescriptor().getFullMethodName(), e))); }
+        try {
+            run(action);
+        } catch (Throwable e) {
+            run(() -> end(rules.statusOf(getMethodDescriptor().getFullMethodName(), e)));
+        }
     }
 
     final void countRequest(int messageBytes) {

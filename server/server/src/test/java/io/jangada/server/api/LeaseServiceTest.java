@@ -1,6 +1,5 @@
 package io.jangada.server.api;
 
-import io.jangada.server.cluster.FeatureWait;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,6 +25,7 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.model.Lease;
 import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.FeatureWait;
 import io.jangada.server.cluster.LeaderWatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +136,10 @@ class LeaseServiceTest {
             grant(id, 30);
         }
         LeaseRenewals batching = new LeaseRenewals(
-                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100), new FeatureWait(port.backend().clusterView().features(), port.backend().requests()), Duration.ofSeconds(60));
+                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100),
+                new FeatureWait(
+                        port.backend().clusterView().features(), port.backend().requests()),
+                Duration.ofSeconds(60));
         int before = port.node().calls();
         List<CompletableFuture<Renewal>> outcomes = new ArrayList<>();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();

@@ -1,7 +1,6 @@
 package io.jangada.server.api.call;
 
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.WireFormat;
 import io.grpc.Status;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.RangeStreamResponse;
@@ -15,8 +14,6 @@ import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import io.jangada.server.rpc.IncomingCall;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -156,7 +153,12 @@ public final class StreamedRange {
         try {
             RangeResponse pairs = read();
             boolean more = !pairs.hasHeader();
-            byte[] part = framing == Framing.ONE_MESSAGE ? pairs.toByteArray() : RangeStreamResponse.newBuilder().setRangeResponse(pairs).build().toByteArray();
+            byte[] part = framing == Framing.ONE_MESSAGE
+                    ? pairs.toByteArray()
+                    : RangeStreamResponse.newBuilder()
+                            .setRangeResponse(pairs)
+                            .build()
+                            .toByteArray();
             next = () -> {
                 send(call, part);
                 if (more) {

@@ -183,7 +183,7 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
         enter(CallStage.RESPOND);
         boolean large = answer.getSerializedSize() > SMALL_RESPONSE_BYTES;
         Runnable prepared = large && canStream() && !ended ? context.prepare(answer) : null;
-onEventLoop(() -> send(answer, prepared));
+        onEventLoop(() -> send(answer, prepared));
     }
 
     /** Returns whether {@link #stream} is possible. Thread-safe. */
@@ -283,9 +283,9 @@ onEventLoop(() -> send(answer, prepared));
     }
 
     private void send(T answer, @Nullable Runnable prepared) {
-if (prepared != null) {
-prepared.run();
-}
+        if (prepared != null) {
+            prepared.run();
+        }
         if (ended) {
             release.run();
             return;
@@ -294,7 +294,8 @@ prepared.run();
         endAction.run();
         try {
             if (prepared == null) {
- observer.onNext(answer); }
+                observer.onNext(answer);
+            }
             observer.onCompleted();
             answered = true;
         } catch (Throwable e) {

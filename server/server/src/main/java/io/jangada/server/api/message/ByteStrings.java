@@ -7,8 +7,6 @@ import io.jangada.kv.model.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between the byte strings of protobuf and those of the store. The array is shared instead of copied if
