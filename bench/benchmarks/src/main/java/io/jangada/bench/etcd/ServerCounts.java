@@ -93,6 +93,7 @@ public record ServerCounts(ServerProgram server, int members) {
             long requests = row.getKey().run().operations();
             row.getValue().set(4, (cluster.receivedMessages() - before) / requests);
         }
+        cluster.client().requireEqualMembers();
         return List.copyOf(rows.values());
     }
 

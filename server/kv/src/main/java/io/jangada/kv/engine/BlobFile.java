@@ -88,7 +88,7 @@ record BlobFile(Path path, long totalBytes, long garbageBytes) {
     /** Returns CRC-32C with the mask that RocksDB applies. */
     private static int checksum(ByteBuffer data, int bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(data.array(), 0, bytes);
+        crc.update(data.array(), data.arrayOffset(), bytes);
         return Integer.rotateRight((int) crc.getValue(), 15) + 0xA282_EAD8;
     }
 

@@ -85,7 +85,12 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
     public Runnable prepare(MessageLite message) {
         int size = Math.addExact(message.getSerializedSize(), MessageReader.PREFIX_BYTES);
         ByteBuf encoded = channel().alloc().ioBuffer(size).writerIndex(size);
-        encode(message, encoded.nioBuffer());
+        try {
+            encode(message, encoded.nioBuffer());
+        } catch (Throwable e) {
+            encoded.release();
+            throw e;
+        }
         return () -> {
             counts().sent(size - MessageReader.PREFIX_BYTES);
             beginResponse();

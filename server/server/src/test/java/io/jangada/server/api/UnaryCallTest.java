@@ -3,9 +3,11 @@ package io.jangada.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Message;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
@@ -27,7 +29,7 @@ import io.jangada.server.rpc.GrpcServices;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -64,31 +66,27 @@ class UnaryCallTest {
 
     @Test
     void errorsOfTheJvmAreReturnedToTheClient() {
-        KVGrpc.KVBlockingStub kv = serve(
-                KVGrpc.getPutMethod(),
-                call -> call.reply(() -> {
-                    throw new StackOverflowError("too deep");
-                }));
+        KVGrpc.KVBlockingStub kv = serve(call -> call.reply(() -> {
+            throw new StackOverflowError("too deep");
+        }));
         assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
                 .hasMessage("INTERNAL: etcdserver: internal error: java.lang.StackOverflowError: too deep");
     }
 
     @Test
     void outOfMemoryRejectsTheCall() {
-        KVGrpc.KVBlockingStub kv = serve(
-                KVGrpc.getPutMethod(),
-                call -> call.replyAfter(CompletableFuture.completedFuture(1), one -> {
-                    throw new OutOfMemoryError("Java heap space");
-                }));
+        KVGrpc.KVBlockingStub kv = serve(call -> call.replyAfter(CompletableFuture.completedFuture(1), one -> {
+            throw new OutOfMemoryError("Java heap space");
+        }));
         assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
                 .hasMessage("RESOURCE_EXHAUSTED: etcdserver: too many requests");
     }
 
     @Test
     void aResponseThatCannotBeEncodedIsReplacedByAnError() throws InterruptedException {
-        KVGrpc.KVBlockingStub kv = serve(unencodable(new OutOfMemoryError("Cannot reserve memory")), call -> {
+        KVGrpc.KVBlockingStub kv = serve(call -> {
             assertThat(call.charge().tryAdd(Use.WORK, 100)).isTrue();
-            call.reply(PutResponse::getDefaultInstance);
+            call.reply(() -> unencodable(new OutOfMemoryError("Cannot reserve memory")));
         });
         assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
                 .hasMessage("RESOURCE_EXHAUSTED: etcdserver: too many requests");
@@ -97,9 +95,9 @@ class UnaryCallTest {
 
     @Test
     void anExceptionWhileTheResponseIsEncodedIsReturnedToTheClient() throws InterruptedException {
-        KVGrpc.KVBlockingStub kv = serve(unencodable(new IndexOutOfBoundsException("é, 100%")), call -> {
+        KVGrpc.KVBlockingStub kv = serve(call -> {
             assertThat(call.charge().tryAdd(Use.WORK, 100)).isTrue();
-            call.reply(PutResponse::getDefaultInstance);
+            call.reply(() -> unencodable(new IndexOutOfBoundsException("é, 100%")));
         });
         assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
                 .hasMessage("INTERNAL: etcdserver: internal error: java.lang.IndexOutOfBoundsException: é, 100%");
@@ -109,9 +107,9 @@ class UnaryCallTest {
     /** The write has taken effect, so a client must not take the error for a rejection and repeat the write. */
     @Test
     void aWriteWhoseResponseCannotBeEncodedHasAnUnknownOutcome() {
-        KVGrpc.KVBlockingStub kv = serve(unencodable(new OutOfMemoryError("Cannot reserve memory")), call -> {
+        KVGrpc.KVBlockingStub kv = serve(call -> {
             call.executed();
-            call.reply(PutResponse::getDefaultInstance);
+            call.reply(() -> unencodable(new OutOfMemoryError("Cannot reserve memory")));
         });
         assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
                 .hasMessage("UNAVAILABLE: etcdserver: request timed out");
@@ -119,7 +117,7 @@ class UnaryCallTest {
 
     @Test
     void aWriteWhoseResponseGetsNoMemoryInTimeHasAnUnknownOutcome() {
-        KVGrpc.KVBlockingStub kv = serve(KVGrpc.getPutMethod(), call -> {
+        KVGrpc.KVBlockingStub kv = serve(call -> {
             call.executed();
             call.fail(new ServerException(Limit.MEMORY_WAIT));
         });
@@ -129,7 +127,7 @@ class UnaryCallTest {
 
     @Test
     void anExceptionBeforeTheCallBeginsIsReturnedToTheClient() {
-        KVGrpc.KVBlockingStub kv = serve(KVGrpc.getPutMethod(), call -> {
+        KVGrpc.KVBlockingStub kv = serve(call -> {
             throw new NoClassDefFoundError("io/jangada/Missing");
         });
         assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
@@ -143,7 +141,7 @@ class UnaryCallTest {
 
     @Test
     void onlyTheFirstResponseIsSent() {
-        KVGrpc.KVBlockingStub kv = serve(KVGrpc.getPutMethod(), call -> {
+        KVGrpc.KVBlockingStub kv = serve(call -> {
             call.reply(PutResponse::getDefaultInstance);
             call.fail(new IllegalStateException("too late"));
             call.reply(PutResponse::getDefaultInstance);
@@ -155,7 +153,7 @@ class UnaryCallTest {
     @Test
     void aCancelActionThatArrivesAfterTheResponseDoesNotRun() {
         CompletableFuture<Boolean> ran = new CompletableFuture<>();
-        KVGrpc.KVBlockingStub kv = serve(KVGrpc.getPutMethod(), call -> {
+        KVGrpc.KVBlockingStub kv = serve(call -> {
             call.reply(PutResponse::getDefaultInstance);
             call.whenCancelled(() -> ran.complete(true));
             ran.complete(false);
@@ -165,8 +163,11 @@ class UnaryCallTest {
     }
 
     /** Starts a server whose put calls are handled by this service. */
-    private KVGrpc.KVBlockingStub serve(
-            MethodDescriptor<PutRequest, PutResponse> method, Consumer<UnaryCall<PutResponse>> service) {
+    private KVGrpc.KVBlockingStub serve(Consumer<UnaryCall<Message>> service) {
+        MethodDescriptor<PutRequest, Message> method = KVGrpc.getPutMethod().toBuilder(
+                        KVGrpc.getPutMethod().getRequestMarshaller(),
+                        ProtoUtils.<Message>marshaller(PutResponse.getDefaultInstance()))
+                .build();
         ServerServiceDefinition puts = ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
                 .addMethod(
                         method,
@@ -186,25 +187,14 @@ class UnaryCallTest {
                 .build(KVGrpc.KVBlockingStub.class);
     }
 
-    private static MethodDescriptor<PutRequest, PutResponse> unencodable(Throwable failure) {
-        return KVGrpc.getPutMethod().toBuilder()
-                .setResponseMarshaller(new Unencodable(failure))
-                .build();
-    }
-
-    /** Fails to encode a message, as if no buffer memory were free. */
-    private record Unencodable(Throwable failure) implements MethodDescriptor.Marshaller<PutResponse> {
-        @Override
-        public InputStream stream(PutResponse answer) {
-            if (failure instanceof Error error) {
-                throw error;
-            }
-            throw (RuntimeException) failure;
-        }
-
-        @Override
-        public PutResponse parse(InputStream bytes) {
-            throw new UnsupportedOperationException("a server does not read answers");
-        }
+    /** Returns a message whose encoding fails, as if no buffer memory were free. */
+    private static Message unencodable(Throwable failure) {
+        return (Message) Proxy.newProxyInstance(
+                Message.class.getClassLoader(), new Class<?>[] {Message.class}, (message, method, arguments) -> {
+                    if (method.getName().equals("getSerializedSize")) {
+                        return 100_000;
+                    }
+                    throw failure;
+                });
     }
 }
