@@ -186,7 +186,7 @@ class ClientBudgetTest {
         slow.charge.add(Use.REQUESTS, 4 * MIB);
         connect(1).charge(limit -> {}).await(100 * MIB, () -> {});
         for (int piece = 0; piece < 800; piece++) {
-            assertThat(slow.account.admit(PIECE, () -> {})).isEqualTo(1024);
+            assertThat(slow.account.admit(1024, () -> {})).isEqualTo(1024);
             slow.charge.moved(1024);
             ticks(piece % 8 == 7 ? 1 : 0);
         }
