@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the work of the server of Jangada for fixed numbers of requests. */
 public record ServerCounts(ServerProgram server, int members) {
-    private static final int KEYS = 1_000;
+    private static final int KEYS = 500;
     private static final int VALUE_BYTES = 4_096;
     private static final int LEASES = 32;
     private static final int FIRST_PUTS = 40_000;
@@ -63,7 +63,7 @@ public record ServerCounts(ServerProgram server, int members) {
                 () -> Load.Result.of(RenewalLoad.run(
                         etcd.leader(), LEASES, renewal -> ClosedLoop.counted(renewal, LEASES, 500 * LEASES))));
         // Pages come last: their threads end after a pause, and the allocations of an ended thread are not counted.
-        loads.put("page", oneAtATime(100, (sender, number) -> client.randomPage()));
+        loads.put("page", oneAtATime(50, (sender, number) -> client.randomPage()));
         return loads;
     }
 
@@ -79,14 +79,12 @@ public record ServerCounts(ServerProgram server, int members) {
         for (Map.Entry<String, Processes.Execution> named : loads.entrySet()) {
             Processes.Execution load = named.getValue();
             load.run();
-            rows.put(
-                    load,
-                    Arrays.asList(
-                            named.getKey(), counters.allocatedBytes(load), counters.systemCalls(load), null, null));
+            // Members compare their keys every 20 seconds, which raises one of two counts.
+            double bytes = Math.min(counters.allocatedBytes(load), counters.allocatedBytes(load));
+            rows.put(load, Arrays.asList(named.getKey(), bytes, counters.systemCalls(load), null, null));
         }
         for (var row : rows.entrySet()) {
-            row.getValue()
-                    .set(3, counters.bytecodes(row.getKey()).values().stream().reduce(0.0, Double::sum));
+            row.getValue().set(3, Math.min(bytecodes(counters, row.getKey()), bytecodes(counters, row.getKey())));
         }
         for (var row : rows.entrySet()) {
             double before = cluster.receivedMessages();
@@ -95,6 +93,11 @@ public record ServerCounts(ServerProgram server, int members) {
         }
         cluster.client().requireEqualMembers();
         return List.copyOf(rows.values());
+    }
+
+    private static double bytecodes(Counters counters, Processes.Execution load)
+            throws IOException, InterruptedException {
+        return counters.bytecodes(load).values().stream().reduce(0.0, Double::sum);
     }
 
     /** Counts the classes and the compiled code of one member with default settings. */
