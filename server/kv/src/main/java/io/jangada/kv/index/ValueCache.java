@@ -6,9 +6,10 @@ import com.github.benmanes.caffeine.cache.Scheduler;
 import io.jangada.kv.model.Bytes;
 import java.time.Duration;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The values that clients have read recently. A value leaves with its version, or if it is not read for some time.
+ * The values that clients have read recently. A value leaves if it is replaced, compacted or unused for some time.
  * RocksDB's own cache of values would keep deleted ones, and never shrink. Thread-safe.
  */
 public final class ValueCache {
@@ -46,8 +47,10 @@ public final class ValueCache {
         return value;
     }
 
-    public void remove(Row row) {
-        values.invalidate(row);
+    public void remove(@Nullable Row row) { // Caffeine allocates several objects to remove a key, also an absent one.
+        if (row != null && values.asMap().containsKey(row)) {
+            values.invalidate(row);
+        }
     }
 
     /** Limits the memory, which is none at first. Only for the applying thread. */

@@ -1,7 +1,10 @@
 package io.jangada.kv.mvcc;
 
 import io.jangada.kv.model.Bytes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -42,6 +45,9 @@ public final class RecordKeys {
     private static final byte VALUE = 0x51;
     private static final int POSITION_BYTES = 12;
     private static final int PERIOD_BYTES = 9;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private RecordKeys() {}
 
@@ -233,18 +239,18 @@ public final class RecordKeys {
     }
 
     static void putLong(byte[] out, int at, long number) {
-        ByteBuffer.wrap(out).putLong(at, number);
+        LONGS.set(out, at, number);
     }
 
     static void putInt(byte[] out, int at, int number) {
-        ByteBuffer.wrap(out).putInt(at, number);
+        INTS.set(out, at, number);
     }
 
     static long getLong(byte[] in, int at) {
-        return ByteBuffer.wrap(in).getLong(at);
+        return (long) LONGS.get(in, at);
     }
 
     static int getInt(byte[] in, int at) {
-        return ByteBuffer.wrap(in).getInt(at);
+        return (int) INTS.get(in, at);
     }
 }
