@@ -72,6 +72,32 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The explorer runs the nodes of the core's tests. A test jar would be missing with -Dmaven.test.skip. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>core-harness</id>
+            <phase>generate-test-sources</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/generated-test-sources/core</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>../../library/core/src/test/java</directory>
+                  <includes>
+                    <include>io/jangada/core/harness/*</include>
+                    <include>io/jangada/core/scenario/*</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
@@ -80,6 +106,10 @@
             <configuration>
               <!-- The simulated operator is in the package of the builder, and tests compile code with defects. -->
               <useModulePath>false</useModulePath>
+              <compileSourceRoots>
+                <root>${project.build.testSourceDirectory}</root>
+                <root>${project.build.directory}/generated-test-sources/core</root>
+              </compileSourceRoots>
             </configuration>
           </execution>
         </executions>

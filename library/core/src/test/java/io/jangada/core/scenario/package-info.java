@@ -2,7 +2,7 @@
  * Runs the text scenarios of {@code src/test/resources/scenarios}: several real cores, their disks, clocks and network,
  * driven by commands in a file.
  *
- * <p>The tests of the testkit compile this package too, through a symbolic link, for the explorer. So it has no tests.
+ * <p>The tests of the testkit compile a copy of this package for the explorer. So it has no tests.
  */
 @NullMarked
 package io.jangada.core.scenario;

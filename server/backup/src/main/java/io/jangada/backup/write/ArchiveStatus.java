@@ -17,7 +17,7 @@ public record ArchiveStatus(
 
         long gaps,
         String problem) {
-    /** The alert in deploy/monitoring has the same limit. */
+    /** The alert in deploy/helm/jangada/files has the same limit. */
     private static final int LATE_INTERVALS = 6;
 
     /** Returns whether changes have waited for so long that an operator should act. */

@@ -18,7 +18,7 @@ import java.util.Map;
 
 /** A process of Prometheus that scrapes servers and evaluates our alert rules, with seconds in place of minutes. */
 final class Prometheus implements AutoCloseable {
-    static final Path RULES = SourceTree.root().resolve("deploy/monitoring/alerts.yml");
+    static final Path RULES = SourceTree.root().resolve("deploy/helm/jangada/files/alerts.yml");
     static final String WINDOW = "10s";
 
     private final String address = "127.0.0.1:" + FreePorts.take(1).get(0);
