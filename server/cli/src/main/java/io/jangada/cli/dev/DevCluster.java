@@ -1,5 +1,7 @@
 package io.jangada.cli.dev;
 
+import io.jangada.server.command.ExitCode;
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.cli.dev.ControlPort.NodeCommand;
 import io.jangada.server.command.ProcessEvent;
 import io.jangada.server.config.HttpUrl;
@@ -240,13 +242,14 @@ public final class DevCluster {
         if (commanded.containsKey(node)) {
             return;
         }
-        boolean killed = code > SIGNAL_BASE;
+        // On Windows, the program that kills a process chooses its exit code, usually 1 or -1.
+        boolean killed = DurableFiles.WINDOWS ? code < ExitCode.USAGE || code > ExitCode.REMOVED : code > SIGNAL_BASE;
         int count = lifeNanos < SHORT_LIFE.toNanos() ? shortLives.merge(node.name(), 1, Integer::sum) : 0;
         if (!started || !killed || count >= MAX_SHORT_LIVES) {
             reportFailure(node, code);
             return;
         }
-        screen.line(node.name() + (wasLeader ? ", the leader," : "") + " was killed by signal " + (code - SIGNAL_BASE)
+        screen.line(node.name() + (wasLeader ? ", the leader," : "") + " was killed" + (DurableFiles.WINDOWS ? "" : " by signal " + (code - SIGNAL_BASE))
                 + " and restarts in " + RESTART_DELAY.toSeconds() + " s");
         restartAt.put(node, System.nanoTime() + RESTART_DELAY.toNanos());
     }

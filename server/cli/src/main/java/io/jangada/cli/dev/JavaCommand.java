@@ -1,5 +1,6 @@
 package io.jangada.cli.dev;
 
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.server.command.ServerMain;
 import java.io.File;
 import java.nio.file.Path;
@@ -17,9 +18,8 @@ final class JavaCommand {
     private JavaCommand() {}
 
     static List<String> server() {
-        boolean windows =
-                System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
-        Path java = Path.of(System.getProperty("java.home"), "bin", windows ? "java.exe" : "java");
+        
+        Path java = Path.of(System.getProperty("java.home"), "bin", DurableFiles.WINDOWS ? "java.exe" : "java");
         List<String> command = new ArrayList<>();
         command.add(java.toString());
         command.addAll(MEMORY);

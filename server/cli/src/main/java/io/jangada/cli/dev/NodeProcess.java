@@ -71,13 +71,17 @@ final class NodeProcess {
         Future<?> unused = process.onExit().thenAccept(ended -> action.accept(ended.exitValue()));
     }
 
-    /** Sends the signal to stop, and returns immediately. */
+    /** Requests an orderly stop, and returns immediately. */
     void stop() {
         if (paused) {
-            // A paused process handles no signal, and acknowledged writes are durable.
+            // A paused process reads no input, and acknowledged writes are durable.
             kill();
-        } else {
-            process.destroy();
+        return; }
+        try {
+            // On Windows, Process.destroy kills the process.
+            process.getOutputStream().close();
+        } catch (IOException e) {
+            kill();
         }
     }
 

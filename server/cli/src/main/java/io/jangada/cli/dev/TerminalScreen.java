@@ -1,5 +1,7 @@
 package io.jangada.cli.dev;
 
+import io.jangada.api.internal.DurableFiles;
+import java.io.File;
 import io.jangada.cli.output.TextTable;
 import java.io.PrintWriter;
 import java.time.LocalTime;
@@ -11,6 +13,8 @@ import java.util.stream.Collectors;
 /** Prints the state of a local cluster as plain lines, which are also readable in a file. Thread-safe. */
 public final class TerminalScreen implements DevScreen {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
+ private static final String LAUNCHER = "." + File.separator + "jangada";
+ private static final String KILL = DurableFiles.WINDOWS ? "taskkill /F /PID PID" : "kill -9 PID";
 
     private final PrintWriter out;
     private final long startNanos = System.nanoTime();
@@ -53,23 +57,27 @@ public final class TerminalScreen implements DevScreen {
         out.println();
         out.println("The cluster is ready. In another terminal, try:");
         out.println();
-        out.println("  ./jangada put greeting hello" + options);
-        out.println("  ./jangada get greeting" + options);
+        out.println("  " + LAUNCHER + " put greeting hello" + options);
+        out.println("  " + LAUNCHER + " get greeting" + options);
         out.println("  etcdctl" + endpoints + tls + " endpoint status -w table");
         if (layout.options().contains(layout.archiveUrl())) {
-            out.println("  ./jangada backup history " + quoted(layout.archiveUrl()) + " greeting");
+            out.println("  " + LAUNCHER + " backup history " + quoted(layout.archiveUrl()) + " greeting");
         }
         out.println();
         out.println("Console: " + layout.nodes().get(0).client() + "/console");
         out.println();
         out.println(
-                "To see how the cluster reacts, kill a node: kill -9 PID. Ctrl-C stops all nodes; the data remains.");
+                "To see how the cluster reacts, kill a node: " + KILL + ". Ctrl-C stops all nodes; the data remains.");
         out.println();
         out.flush();
     }
 
     /** Returns the text as one word for a shell. */
     private static String quoted(String text) {
+ if (DurableFiles.WINDOWS) {
+ // cmd.exe knows only double quotes, and PowerShell reads a word with commas as a list.
+ return text.matches("[\\w.:\\\\-]+") ? text : '"' + text + '"';
+ }
         return text.matches("[A-Za-z0-9_./:,=@+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
@@ -85,7 +93,7 @@ public final class TerminalScreen implements DevScreen {
     }
 
     public synchronized void stopped(DevLayout layout) {
-        String command = "'./jangada dev" + (layout.secure() ? " --tls" : "");
+        String command = "'" + LAUNCHER + " dev" + (layout.secure() ? " --tls" : "");
         line("stopped; the data remains in " + layout.folder() + " (" + command + "' continues with it, " + command
                 + " --fresh' deletes it)");
     }

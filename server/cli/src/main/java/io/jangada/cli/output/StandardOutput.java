@@ -1,5 +1,6 @@
 package io.jangada.cli.output;
 
+import java.util.Optional;
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.SafeText;
 import io.jangada.server.observe.SafeLines;
@@ -39,10 +40,11 @@ public final class StandardOutput extends SafeLines {
 
     /**
      * Returns whether the standard output of this process is a terminal. The start script reports that, because
-     * {@link System#console} also depends on the standard input.
+     * {@link System#console} also depends on the standard input. A batch file of Windows cannot find it out, and passes {@code console}.
      */
     public static boolean isTerminal() {
-        return Boolean.getBoolean("jangada.terminal");
+        String reported = System.getProperty("jangada.terminal", "false");
+ return reported.equals("console") ? Optional.ofNullable(System.console()).isPresent() : Boolean.parseBoolean(reported);
     }
 
     /** Prints a key and a line end. */
