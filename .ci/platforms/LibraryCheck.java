@@ -83,7 +83,7 @@ public final class LibraryCheck {
                 .start());
         FencedLock lock = coordination.lock("orders");
         lock.lock();
-        check("claims", 1, coordination.claims("orders").size());
+        check("claims", 1, coordination.claims("").size());
         check("shared counter", runs + 1, coordination.counter("runs").addAndGet(1));
         lock.unlock();
     }

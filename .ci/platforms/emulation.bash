@@ -42,7 +42,7 @@ for base in range(int(sys.argv[1]), 30000, 30):
     break' "${PORTS:-24000}")
 client=http://127.0.0.1:$port
 server_flags=(--listen-client-urls "$client" --listen-peer-urls "http://127.0.0.1:$((port + 1))"
-    --election-timeout 5000 --snapshot-count 5)
+    --election-timeout 5000 --snapshot-count 10)
 
 ctl() { ETCDCTL_API=3 etcdctl --endpoints "$client" --dial-timeout 2m --command-timeout 2m "$@"; }
 
