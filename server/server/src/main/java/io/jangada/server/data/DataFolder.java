@@ -110,7 +110,7 @@ final class DataFolder implements AutoCloseable {
 
     /** Gives the files that root has created to the owner of the folder, so that its server can still read them. */
     private void keepOwner() throws IOException {
-        if (!System.getProperty("user.name").equals(ROOT) || belongsToRoot()) {
+        if (DurableFiles.WINDOWS || !System.getProperty("user.name").equals(ROOT) || belongsToRoot()) {
             return;
         }
         PosixFileAttributes folder = Files.readAttributes(path, PosixFileAttributes.class);
