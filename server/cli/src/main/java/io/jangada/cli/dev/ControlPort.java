@@ -1,9 +1,9 @@
 package io.jangada.cli.dev;
 
-import io.jangada.api.internal.DurableFiles;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.StartException;
 import io.jangada.server.console.DevControl;
@@ -83,9 +83,10 @@ final class ControlPort implements AutoCloseable {
                 respond(exchange, 200, "");
             } else if (!exchange.getRequestMethod().equals("POST") || !hasSecret(exchange)) {
                 respond(exchange, 403, "The request lacks the secret of this cluster. Reload the console.");
-            } else if (DurableFiles.WINDOWS && exchange.getRequestURI().getPath().matches(".*/(pause|resume)")) {
- respond(exchange, 501, "Cannot pause a node on Windows, which has no signal for it. Stop the node.");
- } else if (execute(exchange.getRequestURI().getPath())) {
+            } else if (DurableFiles.WINDOWS
+                    && exchange.getRequestURI().getPath().matches(".*/(pause|resume)")) {
+                respond(exchange, 501, "Cannot pause a node on Windows, which has no signal for it. Stop the node.");
+            } else if (execute(exchange.getRequestURI().getPath())) {
                 JsonObject all = new JsonObject();
                 states.get().forEach(all::addProperty);
                 respond(exchange, 200, all.toString());

@@ -1,8 +1,8 @@
 package io.jangada.cli.dev;
 
-import io.jangada.server.command.ExitCode;
 import io.jangada.api.internal.DurableFiles;
 import io.jangada.cli.dev.ControlPort.NodeCommand;
+import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.ProcessEvent;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.StartException;
@@ -249,8 +249,9 @@ public final class DevCluster {
             reportFailure(node, code);
             return;
         }
-        screen.line(node.name() + (wasLeader ? ", the leader," : "") + " was killed" + (DurableFiles.WINDOWS ? "" : " by signal " + (code - SIGNAL_BASE))
-                + " and restarts in " + RESTART_DELAY.toSeconds() + " s");
+        screen.line(node.name() + (wasLeader ? ", the leader," : "") + " was killed"
+                + (DurableFiles.WINDOWS ? "" : " by signal " + (code - SIGNAL_BASE)) + " and restarts in "
+                + RESTART_DELAY.toSeconds() + " s");
         restartAt.put(node, System.nanoTime() + RESTART_DELAY.toNanos());
     }
 

@@ -6,7 +6,6 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** The command that starts a server, with the Java and the jars of this process. */
 final class JavaCommand {
@@ -18,7 +17,7 @@ final class JavaCommand {
     private JavaCommand() {}
 
     static List<String> server() {
-        
+
         Path java = Path.of(System.getProperty("java.home"), "bin", DurableFiles.WINDOWS ? "java.exe" : "java");
         List<String> command = new ArrayList<>();
         command.add(java.toString());

@@ -76,7 +76,8 @@ final class NodeProcess {
         if (paused) {
             // A paused process reads no input, and acknowledged writes are durable.
             kill();
-        return; }
+            return;
+        }
         try {
             // On Windows, Process.destroy kills the process.
             process.getOutputStream().close();

@@ -1,8 +1,8 @@
 package io.jangada.cli.dev;
 
 import io.jangada.api.internal.DurableFiles;
-import java.io.File;
 import io.jangada.cli.output.TextTable;
+import java.io.File;
 import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 /** Prints the state of a local cluster as plain lines, which are also readable in a file. Thread-safe. */
 public final class TerminalScreen implements DevScreen {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
- private static final String LAUNCHER = "." + File.separator + "jangada";
- private static final String KILL = DurableFiles.WINDOWS ? "taskkill /F /PID PID" : "kill -9 PID";
+    private static final String LAUNCHER = "." + File.separator + "jangada";
+    private static final String KILL = DurableFiles.WINDOWS ? "taskkill /F /PID PID" : "kill -9 PID";
 
     private final PrintWriter out;
     private final long startNanos = System.nanoTime();
@@ -74,10 +74,10 @@ public final class TerminalScreen implements DevScreen {
 
     /** Returns the text as one word for a shell. */
     private static String quoted(String text) {
- if (DurableFiles.WINDOWS) {
- // cmd.exe knows only double quotes, and PowerShell reads a word with commas as a list.
- return text.matches("[\\w.:\\\\-]+") ? text : '"' + text + '"';
- }
+        if (DurableFiles.WINDOWS) {
+            // cmd.exe knows only double quotes, and PowerShell reads a word with commas as a list.
+            return text.matches("[\\w.:\\\\-]+") ? text : '"' + text + '"';
+        }
         return text.matches("[A-Za-z0-9_./:,=@+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 

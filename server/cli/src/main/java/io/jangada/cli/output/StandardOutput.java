@@ -1,6 +1,5 @@
 package io.jangada.cli.output;
 
-import java.util.Optional;
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.SafeText;
 import io.jangada.server.observe.SafeLines;
@@ -17,6 +16,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /**
  * Standard output for text and for keys and values, which are bytes.
@@ -40,11 +40,14 @@ public final class StandardOutput extends SafeLines {
 
     /**
      * Returns whether the standard output of this process is a terminal. The start script reports that, because
-     * {@link System#console} also depends on the standard input. A batch file of Windows cannot find it out, and passes {@code console}.
+     * {@link System#console} also depends on the standard input. A batch file of Windows cannot find it out, and passes
+     * {@code console}.
      */
     public static boolean isTerminal() {
         String reported = System.getProperty("jangada.terminal", "false");
- return reported.equals("console") ? Optional.ofNullable(System.console()).isPresent() : Boolean.parseBoolean(reported);
+        return reported.equals("console")
+                ? Optional.ofNullable(System.console()).isPresent()
+                : Boolean.parseBoolean(reported);
     }
 
     /** Prints a key and a line end. */

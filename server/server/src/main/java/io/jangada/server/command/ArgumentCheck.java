@@ -14,13 +14,17 @@ final class ArgumentCheck {
     /** Returns a message about the first argument with lost characters, or empty if there is none. */
     static Optional<String> problem(String[] arguments) {
         String charsetName = System.getProperty("sun.jnu.encoding", "UTF-8");
- // On Windows, Java replaces lost characters by '?' or similar letters. Variables keep all characters, so
- // jangada.cmd copies the arguments to one.
- String original = System.getenv("JANGADA_ARGUMENTS");
- if (original != null && Charset.isSupported(charsetName) && !Charset.forName(charsetName).newEncoder().canEncode(original)) {
- return Optional.of("Cannot read the arguments: the code page of Windows, " + charsetName + ", does not have all of their characters. Enable UTF-8 in the region settings of Windows, or use 'jangada put KEY < FILE' for a value");
- }
- return problem(arguments, charsetName);
+        // On Windows, Java replaces lost characters by '?' or similar letters. Variables keep all characters, so
+        // jangada.cmd copies the arguments to one.
+        String original = System.getenv("JANGADA_ARGUMENTS");
+        if (original != null
+                && Charset.isSupported(charsetName)
+                && !Charset.forName(charsetName).newEncoder().canEncode(original)) {
+            return Optional.of(
+                    "Cannot read the arguments: the code page of Windows, " + charsetName
+                            + ", does not have all of their characters. Enable UTF-8 in the region settings of Windows, or use 'jangada put KEY < FILE' for a value");
+        }
+        return problem(arguments, charsetName);
     }
 
     static Optional<String> problem(String[] arguments, String charsetName) {

@@ -21,7 +21,8 @@ public final class EnvironmentSource {
 
     /** Variables of the start script and of the client commands. */
     private static final Set<String> OTHERS = Set.of(
-            "JANGADA_ARGUMENTS", "JANGADA_JAVA",
+            "JANGADA_ARGUMENTS",
+            "JANGADA_JAVA",
             "JANGADA_JAVA_OPTS",
             "JANGADA_MEMORY",
             "JANGADA_MVN",
