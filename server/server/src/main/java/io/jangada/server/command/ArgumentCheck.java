@@ -22,7 +22,8 @@ final class ArgumentCheck {
                 && !Charset.forName(charsetName).newEncoder().canEncode(original)) {
             return Optional.of(
                     "Cannot read the arguments: the code page of Windows, " + charsetName
-                            + ", does not have all of their characters. Enable UTF-8 in the region settings of Windows, or use 'jangada put KEY < FILE' for a value");
+                            + ", does not have all of their characters. Enable UTF-8 in the region settings of Windows,"
+                    + " or use 'jangada put KEY < FILE' for a value");
         }
         return problem(arguments, charsetName);
     }
