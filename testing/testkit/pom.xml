@@ -72,7 +72,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The explorer runs the nodes of the core's tests. A test jar would be missing with -Dmaven.test.skip. -->
+        <!-- The explorer runs the nodes of the core's tests. A build without tests would lack a test jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
         <executions>

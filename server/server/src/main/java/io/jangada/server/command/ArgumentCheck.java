@@ -20,9 +20,8 @@ final class ArgumentCheck {
         if (original != null
                 && Charset.isSupported(charsetName)
                 && !Charset.forName(charsetName).newEncoder().canEncode(original)) {
-            return Optional.of(
-                    "Cannot read the arguments: the code page of Windows, " + charsetName
-                            + ", does not have all of their characters. Enable UTF-8 in the region settings of Windows,"
+            return Optional.of("Cannot read the arguments: the code page of Windows, " + charsetName
+                    + ", does not have all of their characters. Enable UTF-8 in the region settings of Windows,"
                     + " or use 'jangada put KEY < FILE' for a value");
         }
         return problem(arguments, charsetName);
