@@ -6,7 +6,7 @@ rem   JANGADA_MVN   the Maven command; default: mvn
 setlocal EnableExtensions DisableDelayedExpansion
 call :locate
 set "_target=%_root%server\cli\target"
-call "%_root%deploy\archive\libexec\java.cmd"
+call "%_root%deploy\windows\libexec\java.cmd"
 if errorlevel 1 exit /b 2
 if exist "%_target%\jangada-built" goto run
 
@@ -36,7 +36,7 @@ if not exist "%_jar%" (
   exit /b 2
 )
 set "_command=%~1"
-call "%_root%deploy\archive\libexec\options.cmd"
+call "%_root%deploy\windows\libexec\options.cmd"
 if errorlevel 1 exit /b 2
 rem A 'call' of the archive's launcher would change percent signs and carets in the arguments.
 set JANGADA_ARGUMENTS=%*

@@ -7,11 +7,8 @@
   </formats>
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/archive</directory>
+      <directory>${project.basedir}/windows</directory>
       <outputDirectory>.</outputDirectory>
-      <includes>
-        <include>**/*.cmd</include>
-      </includes>
     </fileSet>
   </fileSets>
   <files>

@@ -12,4 +12,5 @@ set _java_version=0
 for /f "tokens=2 delims=.+- " %%v in ('call "%_java%" --full-version 2^>nul') do set "_java_version=%%v"
 if %_java_version% geq 17 exit /b 0
 >&2 echo jangada: Cannot find Java 17 or newer: "%_java%" is missing or older. Install it, or set JAVA_HOME.
+if defined JAVA_HOME >&2 echo JAVA_HOME is "%JAVA_HOME%". It must be the folder that contains bin\java.exe.
 exit /b 2
