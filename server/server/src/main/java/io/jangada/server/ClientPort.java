@@ -105,7 +105,7 @@ public final class ClientPort implements AutoCloseable {
                 urls, tlsFor(urls, tlsSettings), new UnavailableRoutes(reason), ClientBudget.ofThisMachine(), null);
     }
 
-    private static @Nullable ClientTls tlsFor(ClientListeners listeners, TlsSettings settings) {
+    static @Nullable ClientTls tlsFor(ClientListeners listeners, TlsSettings settings) {
         List<HttpUrl> urls = listeners.all();
         return urls.stream().anyMatch(HttpUrl::secure)
                 ? ClientTls.open(settings, urls, new NameCheck(settings.allowedNames())::problemOf)

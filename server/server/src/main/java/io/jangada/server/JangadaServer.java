@@ -34,6 +34,7 @@ import io.jangada.server.cluster.RemovalWatch;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.PeerTlsSettings;
 import io.jangada.server.config.ProductVersion;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
@@ -43,11 +44,13 @@ import io.jangada.server.data.DataInMemory;
 import io.jangada.server.data.DataOnDisk;
 import io.jangada.server.data.ServerData;
 import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ClientTls;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.PortCheck;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.observe.StatusLog;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.tls.TlsSetup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -103,6 +106,7 @@ public final class JangadaServer implements AutoCloseable {
     public static JangadaServer start(ServerConfig config, ServerEvents events) {
         config.listeners().bySetting().forEach((setting, urls) -> checkPorts(urls, setting.flag()));
         checkPorts(config.listenPeerUrls(), "--listen-peer-urls");
+        checkTls(config);
         ArchiveWork.check(config);
         return new JangadaServer(config, events, new DataOnDisk(config)).start(null);
     }
@@ -127,6 +131,23 @@ public final class JangadaServer implements AutoCloseable {
                 throw refused;
             }
             throw StartException.of("cannot start member " + config.name() + " (data folder " + data.place() + ")", e);
+        }
+    }
+
+    /** A first start that fails must not fix the name and the members, because the next attempt may change them. */
+    private static void checkTls(ServerConfig config) {
+        ClientTls clients =
+                ClientPort.tlsFor(config.listeners(), config.security().clients());
+        if (clients != null) {
+            clients.close();
+        }
+        PeerTlsSettings peers = config.security().peers();
+        try {
+            if (peers != null && peers.files() != null) {
+                TlsSetup.ofFiles("peers", peers.files(), peers.client()).close();
+            }
+        } catch (IOException e) {
+            throw new StartException("cannot use TLS for peers: " + e.getMessage(), e);
         }
     }
 

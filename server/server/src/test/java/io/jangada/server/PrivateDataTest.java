@@ -2,7 +2,6 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
@@ -53,20 +52,6 @@ class PrivateDataTest {
         allowAll(config().dataDir());
         JangadaServer.start(config(), new IgnoredEvents()).close();
         assertPrivate(temp);
-    }
-
-    private static final class IgnoredEvents implements ServerEvents {
-        @Override
-        public void serving() {}
-
-        @Override
-        public void leader(String leader, long term) {}
-
-        @Override
-        public void removed() {}
-
-        @Override
-        public void failed(Throwable cause) {}
     }
 
     private ServerConfig config() {

@@ -2,7 +2,6 @@ package io.jangada.server;
 
 import io.jangada.ports.FreePorts;
 import io.jangada.server.client.ServerEndpoint;
-import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
@@ -41,7 +40,7 @@ final class ThreeServers implements AutoCloseable {
         settings.put(Setting.LISTEN_CLIENT_URLS, "http://127.0.0.1:" + ports.get(server), "test");
         settings.put(Setting.LISTEN_PEER_URLS, peerUrl(server), "test");
         settings.put(Setting.INITIAL_CLUSTER, "n1=" + peerUrl(0) + ",n2=" + peerUrl(1) + ",n3=" + peerUrl(2), "test");
-        JangadaServer started = JangadaServer.start(ConfigReader.read(null, settings, Map.of()), new NoEvents());
+        JangadaServer started = JangadaServer.start(ConfigReader.read(null, settings, Map.of()), new IgnoredEvents());
         servers.add(started);
         return started;
     }
@@ -49,19 +48,5 @@ final class ThreeServers implements AutoCloseable {
     @Override
     public void close() {
         servers.forEach(JangadaServer::close);
-    }
-
-    private static final class NoEvents implements ServerEvents {
-        @Override
-        public void serving() {}
-
-        @Override
-        public void leader(String leader, long term) {}
-
-        @Override
-        public void removed() {}
-
-        @Override
-        public void failed(Throwable cause) {}
     }
 }

@@ -4,6 +4,8 @@ import io.jangada.api.StorageSpace;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.segment.SpareSegments;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * Compares the free disk space with a reserve, so that the node rejects commands before a write fails. Thread-safe.
@@ -87,6 +89,9 @@ public final class SpaceMonitor {
         if (free == Long.MAX_VALUE) {
             return StorageSpace.UNLIMITED;
         }
+        if (free == 0) {
+            requireFolder();
+        }
         long usable = free + spares.bytes();
         if (free < reserve / 2) {
             // Only the log can use these files. Snapshots and the state machine would fail on a full disk.
@@ -94,6 +99,15 @@ public final class SpaceMonitor {
         }
         level = levelOf(usable - ownBytes, reserve, level);
         return new StorageSpace(disk.location(), usable, reserve + ownBytes, level);
+    }
+
+    /** A deleted folder also reports no space. Its open files would still accept writes, and lose them. */
+    private void requireFolder() {
+        try {
+            disk.list();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the data folder " + disk.location() + " is missing or unreadable", e);
+        }
     }
 
     /**

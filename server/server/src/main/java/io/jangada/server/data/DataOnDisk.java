@@ -63,7 +63,7 @@ public final class DataOnDisk implements ServerData {
             boolean canLower = bytes >= DataVolume.neededBytes(0);
             String problem = "the file system of the data (--data-dir, --wal-dir) has only " + (bytes >> 20)
                     + " MiB, so a disk alarm might never end. With a --disk-reserve of " + reserve + " bytes, it needs "
-                    + (DataVolume.neededBytes(reserve) >> 20) + " MiB. Use a larger one"
+                    + (DataVolume.neededBytes(reserve) >> 20) + " MiB. Use a larger file system"
                     + (canLower ? ", or lower the reserve to " + DataVolume.LEAST_RESERVE_BYTES : "");
             // Existing data must stay readable, and a reserve above the size is a way to rehearse the alarm.
             if (!Files.isDirectory(folder.log()) && !(canLower && reserve > bytes)) {

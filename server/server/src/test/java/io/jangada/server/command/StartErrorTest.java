@@ -1,17 +1,23 @@
 package io.jangada.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.ports.FreePorts;
+import io.jangada.server.IgnoredEvents;
+import io.jangada.server.JangadaServer;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a server process ends if Java throws an error while the server starts, such as for a missing class. */
 class StartErrorTest {
@@ -55,5 +61,35 @@ class StartErrorTest {
         } finally {
             server.destroyForcibly();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "peer-"})
+    void aWrongTlsFileCreatesNoMember(String prefix, @TempDir Path folder) throws Exception {
+        String wrong = Files.writeString(folder.resolve("wrong.pem"), "text").toString();
+        List<String> addresses = FreePorts.addresses(2);
+        String client = (prefix.isEmpty() ? "https://" : "http://") + addresses.get(0);
+        String peer = (prefix.isEmpty() ? "http://" : "https://") + addresses.get(1);
+        Map<String, String> flags = Map.of(
+                "data-dir",
+                folder.resolve("data").toString(),
+                "listen-client-urls",
+                client,
+                "advertise-client-urls",
+                client,
+                "listen-peer-urls",
+                peer,
+                "initial-advertise-peer-urls",
+                peer,
+                prefix + "cert-file",
+                wrong,
+                prefix + "key-file",
+                wrong,
+                prefix + "trusted-ca-file",
+                wrong);
+
+        assertThatThrownBy(() -> JangadaServer.start(EtcdSettings.read(flags, Map.of()), new IgnoredEvents()))
+                .hasMessageContaining("contains no");
+        assertThat(folder.resolve("data")).doesNotExist();
     }
 }

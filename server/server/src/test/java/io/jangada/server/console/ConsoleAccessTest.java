@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.kv.KeyValueStore;
+import io.jangada.server.IgnoredEvents;
 import io.jangada.server.JangadaServer;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Tokens;
-import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
@@ -31,20 +31,6 @@ class ConsoleAccessTest {
 
     ConsoleAccessTest(@TempDir Path folder) {
         this.folder = folder;
-    }
-
-    private static final class IgnoredEvents implements ServerEvents {
-        @Override
-        public void serving() {}
-
-        @Override
-        public void leader(String leader, long term) {}
-
-        @Override
-        public void removed() {}
-
-        @Override
-        public void failed(Throwable cause) {}
     }
 
     private ServerConfig config(Map<Setting, String> given) {
