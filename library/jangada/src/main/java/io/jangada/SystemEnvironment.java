@@ -45,7 +45,7 @@ record SystemEnvironment(@Nullable Path path, Map<GroupId, Disk> inMemory, Worke
                     + "', but no folder 'host'. Use an empty folder, or the complete folder of this host");
         }
         Disk catalog = RealDisk.open(path.resolve("host"));
-        RealDisk.open(path.resolve("groups"));
+        RealDisk.open(path.resolve("groups")).sync(); // a killed process may have deleted a group without a sync
         RealDisk.syncFolder(path); // a killed process may have created the folders without a sync
         // The shared log reports if its files stay readable.
         PrivateFiles.restrictFolder(path, List.of("host", "log", "groups")::contains);
