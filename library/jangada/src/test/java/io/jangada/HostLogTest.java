@@ -178,6 +178,22 @@ class HostLogTest {
     }
 
     @Test
+    void theToolsFindAGroupThatHasLostItsEmptyFolder() throws IOException {
+        try (RaftHost host = startHost(1)) {
+            propose(start(host, FIRST, new Lines(), 0), "a");
+        }
+        Files.delete(folderOf(FIRST));
+
+        assertThat(NodeFolder.at(folderOf(FIRST)).hasState()).isTrue();
+        assertThat(NodeFolder.at(folderOf(SECOND)).hasState()).isFalse();
+        try (LogInspection inspection = LogInspection.open(folderOf(FIRST))) {
+            assertThat(inspection.snapshots()).isEmpty();
+            assertThat(inspection.verdict().isWhole()).isTrue();
+        }
+        assertThat(folder.resolve("host1/groups")).isEmptyDirectory();
+    }
+
+    @Test
     void aGroupContinuesWithTheFolderOfASingleNode() throws IOException {
         startHost(1).close();
         try (RaftNode<String> single = Jangada.builder(new Lines())

@@ -302,7 +302,7 @@ public final class LogInspection implements Closeable {
         try {
             FolderIdentity replica = new FolderIdentity(
                     folder.owner(), recoverGroup(hosted).row().folderId());
-            return snapshotsIn(new ReadOnlyDisk(RealDisk.open(hosted.path())), replica);
+            return snapshotsIn(StoppedLog.diskOf(hosted.path(), true), replica);
         } catch (CorruptLogException | StorageRefusedException e) {
             return List.of(); // only the log can identify the snapshots; the verdict has the reason
         }

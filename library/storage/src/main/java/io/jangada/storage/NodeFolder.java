@@ -50,8 +50,10 @@ public final class NodeFolder {
      * @throws StorageRefusedException if the folder is in use
      */
     public boolean hasState() throws IOException {
-        if (!Files.exists(path)
-                || (!Files.isRegularFile(path.resolve(FileNames.IDENTITY)) && HostedFolder.at(path) == null)) {
+        HostedFolder hosted = HostedFolder.at(path);
+        if (hosted == null
+                ? !Files.isRegularFile(path.resolve(FileNames.IDENTITY))
+                : !Files.exists(path) && !StoppedLog.contains(hosted)) {
             return false;
         }
         ForcedMembership.Survivor content = describe();

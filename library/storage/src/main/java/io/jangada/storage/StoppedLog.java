@@ -2,6 +2,7 @@ package io.jangada.storage;
 
 import io.jangada.api.spi.Storage;
 import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.storage.disk.RealDisk;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
@@ -36,6 +37,14 @@ record StoppedLog(Storage log, SnapshotHome home, Closeable files) implements Cl
         }
     }
 
+    /** Returns whether the shared log of the host has this group. Changes nothing. */
+    static boolean contains(HostedFolder hosted) throws IOException {
+        Disk disk = diskOf(hosted.log(), true);
+        try (SharedLog shared = SharedLog.open(disk, ownerOf(disk), WITHOUT_SPARES)) {
+            return shared.groups().contains(hosted.group());
+        }
+    }
+
     /** Opens a folder with its own log without changing it. */
     static StoppedLog read(Disk disk) throws IOException {
         return open(new ReadOnlyDisk(disk), WITHOUT_SPARES);
@@ -47,8 +56,9 @@ record StoppedLog(Storage log, SnapshotHome home, Closeable files) implements Cl
         return new StoppedLog(log, log.snapshotHome(), log::close);
     }
 
-    private static Disk diskOf(Path folder, boolean readOnly) throws IOException {
-        Disk disk = RealDisk.open(folder);
+    /** Opens a folder. With {@code readOnly}, a missing folder counts as empty and is not created. */
+    static Disk diskOf(Path folder, boolean readOnly) throws IOException {
+        Disk disk = readOnly && Files.notExists(folder) ? new MemoryDisk() : RealDisk.open(folder);
         return readOnly ? new ReadOnlyDisk(disk) : disk;
     }
 
