@@ -56,7 +56,7 @@ final class InitialMembers {
         GroupCatalog catalog = site instanceof HostSite hosted ? hosted.host().catalog() : null;
         Membership listed =
                 catalog == null ? null : catalog.firstMembersOf(site.owner().group());
-        Membership stored = file != null && exists ? read(file) : listed;
+        Membership stored = file != null && exists ? read(file, listed != null) : listed;
         Membership initial = stored == null ? configured(hasRun || exists) : corrected(stored);
         // The listing of a group needs no further sync. A file has priority, because older releases write only that.
         boolean lists = catalog != null && !exists && initial != null && GroupCatalog.canList(initial);
@@ -69,14 +69,14 @@ final class InitialMembers {
         return initial == null ? Membership.NONE : initial;
     }
 
-    private @Nullable Membership read(MembersFile file) throws IOException {
+    private @Nullable Membership read(MembersFile file, boolean replacesListed) throws IOException {
         Membership stored = file.read();
         if (stored == null) {
             LOG.warn(
                     inGroup("The file {} in {} is damaged. The node uses the members in its log or its settings"),
                     MembersFile.NAME,
                     file.folder().location());
-        } else if (inLog().isNone()) {
+        } else if (replacesListed || inLog().isNone()) {
             file.folder().sync(); // a killed process may have renamed the file without a sync
         }
         return stored;

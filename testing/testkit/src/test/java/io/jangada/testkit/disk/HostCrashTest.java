@@ -69,11 +69,7 @@ class HostCrashTest {
         log.sync();
         SnapshotFiles killed = SnapshotFiles.open(log, SnapshotOptions.DEFAULT, 0);
         SimDisk folder = machine.open(ALONE);
-        folder.setFaults((operation, number, file) -> {
-            if (operation == DiskOperation.RENAME) {
-                folder.setFaults(Faults.powerFailureAfter(number));
-            }
-        });
+        failAfterRename(folder);
         assertThatThrownBy(() -> take(killed)).hasStackTraceContaining("SYNC_DIRECTORY");
         machine.kill();
         folder.setFaults(Faults.NONE);
@@ -91,6 +87,41 @@ class HostCrashTest {
         assertThat(SnapshotFiles.open(openLog(machine), SnapshotOptions.DEFAULT, 0)
                         .newest())
                 .isPresent();
+    }
+
+    @Test
+    void theMembersFileOfAKilledProcessIsDurableBeforeItReplacesTheListedMembers() throws IOException {
+        SteppedMachine machine = new SteppedMachine(1);
+        RaftHost host = machine.host(1, new LocalNetwork()).start();
+        try (RaftNode<Integer> node =
+                host.group(ALONE, new SteppedMachine.Counter()).start()) {
+            machine.await(node.propose(new byte[1]));
+            machine.await(node.takeSnapshot());
+            machine.run(100);
+        }
+        SimDisk folder = machine.open(ALONE);
+        failAfterRename(folder);
+        assertThatThrownBy(host.group(ALONE, new SteppedMachine.Counter()).membership(identified(1))::start)
+                .hasStackTraceContaining("SYNC_DIRECTORY");
+        machine.kill();
+        folder.setFaults(Faults.NONE);
+
+        machine.host(1, new LocalNetwork())
+                .start()
+                .group(ALONE, new SteppedMachine.Counter())
+                .start();
+        assertThat(folder.list()).contains("MEMBERS");
+        machine.cutPower(Survival.NOTHING);
+
+        assertThat(folder.list()).as("after the power failure").contains("MEMBERS");
+    }
+
+    private static void failAfterRename(SimDisk folder) {
+        folder.setFaults((operation, number, file) -> {
+            if (operation == DiskOperation.RENAME) {
+                folder.setFaults(Faults.powerFailureAfter(number));
+            }
+        });
     }
 
     private static SharedLogView openLog(SteppedMachine machine) throws IOException {
