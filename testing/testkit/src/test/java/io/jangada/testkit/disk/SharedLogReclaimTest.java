@@ -130,6 +130,24 @@ class SharedLogReclaimTest {
     }
 
     @Test
+    void damageThatIsFoundBeforeAGroupStartsBecomesAGap() throws IOException {
+        SharedLogRun run = interleaved(2);
+        run.log().close();
+        SharedLog log = SharedLog.open(run.disk, SharedLogRun.OWNER, SharedLogRun.options(run.random));
+        run.disk.decay().flipBit(FIRST_SEGMENT, offsetOf(2, run.disk.contents(FIRST_SEGMENT)), 0);
+        Storage other = log.open(new GroupId(2), new MemoryDisk());
+        for (int index = 201; index <= 250; index++) {
+            other.write(new WriteBatch(1, null, new LogBase(index, 1, true), WriteBatch.KEEP_ALL, List.of()));
+            other.sync();
+        }
+
+        Storage hit = log.open(GroupId.FIRST, new MemoryDisk());
+
+        assertThat(hit.recovered().lastIndex()).isOne();
+        assertThat(hit.recovered().promised().certain()).isEqualTo(new LogPosition(200, 1));
+    }
+
+    @Test
     void aCopyProvesThatTheLostEndOfItsGroupWasDurable() throws IOException {
         SharedLogRun run = new SharedLogRun(1);
         LogOptions options = SharedLogRun.options(run.random).withSegmentBytes(1 << 20);

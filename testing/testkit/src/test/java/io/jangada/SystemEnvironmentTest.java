@@ -37,6 +37,19 @@ class SystemEnvironmentTest {
         assertThat(callsOf("start")).contains("fsync data", "fsync data/groups");
     }
 
+    @Test
+    void theParentOfAGroupIsSyncedWithItsFirstSyncAndAfterItsDeletion() throws Exception {
+        assertThat(callsOf("use groups"))
+                .containsExactly(
+                        "mkdir data/groups/1",
+                        "mkdir data/groups/2",
+                        "fsync data/groups",
+                        "fsync data/groups/2",
+                        "fsync data/groups/2",
+                        "rmdir data/groups/2",
+                        "fsync data/groups");
+    }
+
     /** Runs one action in another process, and returns its calls that create, delete or sync a folder. */
     private List<String> callsOf(String action) throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(Path.of(STRACE)), "strace is not installed");
