@@ -1,7 +1,8 @@
-package io.jangada;
+package io.jangada.verify.library;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.Jangada;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.ports.FreePorts;
@@ -19,7 +20,7 @@ final class ErasedFolderTest {
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void aRunningNodeFailsAndNamesItsMissingFolder(@TempDir Path parent) throws Exception {
         Path folder = parent.resolve("data");
-        try (RaftNode<String> node = Jangada.builder(new Lines())
+        try (RaftNode<String> node = Jangada.<String>builder((index, term, command) -> "")
                 .self(1, FreePorts.addresses(1).get(0))
                 .directory(folder)
                 .start()) {
