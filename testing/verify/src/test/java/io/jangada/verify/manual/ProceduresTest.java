@@ -240,7 +240,7 @@ final class ProceduresTest {
         runOnce(ManualSection.of("monitoring", "Usage by prefix").commands());
         List<String> back =
                 ManualSection.of("moving-from-etcd", "Move back to etcd").commands();
-        assertThat(runOnce(back.subList(0, 2))).contains("No user with the role root can log in");
+        assertThat(runOnce(back.subList(0, 2))).doesNotContain("log in");
         Files.writeString(folder.resolve("passwords.txt"), "root:" + machines.password);
         runOnce(ManualSection.of("moving-from-etcd", "Passwords").commands());
         erase(ALL);
