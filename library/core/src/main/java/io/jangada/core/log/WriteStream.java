@@ -9,9 +9,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.core.step.WriteBatch.SalvageFate;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,19 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteStream {
 
-    /** A batch that is not durable yet, and the index up to which it makes the log durable. */
-    private static final class Pending {
-        final long sequence;
-        long lastIndex;
-
-        Pending(long sequence, long lastIndex) {
-            this.sequence = sequence;
-            this.lastIndex = lastIndex;
-        }
-    }
-
     private final RaftLog log;
-    private final Deque<Pending> pending = new ArrayDeque<>();
+
+    /** For each batch after {@link #persistedSequence}, the index up to which it makes the log durable. */
+    private final LongQueue pending = new LongQueue();
+
     private final List<Entry> entries = new ArrayList<>();
     private @Nullable HardState hardState;
     private @Nullable LogBase base;
@@ -88,8 +78,8 @@ public final class WriteStream {
 
     /** Pending batches may contain removed entries. When they become durable, those entries must not count. */
     private void ignorePendingAfter(long index) {
-        for (Pending batch : pending) {
-            batch.lastIndex = Math.min(batch.lastIndex, index);
+        for (int left = pending.size(); left > 0; left--) {
+            pending.add(Math.min(pending.remove(), index));
         }
     }
 
@@ -126,7 +116,7 @@ public final class WriteStream {
 
     /** Returns whether any batch is not durable yet. */
     public boolean isPending() {
-        return !pending.isEmpty();
+        return persistedSequence < lastSequence;
     }
 
     /** Returns how many batches are not durable yet. */
@@ -156,7 +146,7 @@ public final class WriteStream {
         }
         lastSequence++;
         effects.write(new WriteBatch(lastSequence, hardState, base, truncateAfter, entries, acknowledged, salvage));
-        pending.add(new Pending(lastSequence, log.lastIndex()));
+        pending.add(log.lastIndex());
         hardState = null;
         base = null;
         truncateAfter = WriteBatch.KEEP_ALL;
@@ -174,15 +164,10 @@ public final class WriteStream {
         if (sequence <= persistedSequence) {
             return false;
         }
-        persistedSequence = sequence;
-        long durableTo = -1;
-        for (Pending batch = pending.peek(); batch != null && batch.sequence <= sequence; batch = pending.peek()) {
-            durableTo = batch.lastIndex;
+        while (++persistedSequence < sequence) {
             pending.remove();
         }
-        if (durableTo >= 0) {
-            log.persistedTo(durableTo);
-        }
+        log.persistedTo(pending.remove());
         return true;
     }
 }

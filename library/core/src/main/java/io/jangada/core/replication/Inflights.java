@@ -1,15 +1,15 @@
 package io.jangada.core.replication;
 
 import io.jangada.core.config.Limits;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.jangada.core.log.LongQueue;
 
 /** The unanswered appends to one follower, limited in number and bytes. */
 final class Inflights {
+    private static final int FIELDS = 3;
 
-    private record Sent(long lastIndex, long weight, long sentAtNanos) {}
+    /** The last index, the weight and the time of each append. */
+    private final LongQueue sent = new LongQueue();
 
-    private final Deque<Sent> sent = new ArrayDeque<>();
     private final Limits limits;
     private long weight;
 
@@ -18,33 +18,34 @@ final class Inflights {
     }
 
     boolean isFull() {
-        return sent.size() >= limits.maxInflightAppends() || weight >= limits.maxInflightBytes();
+        return sent.size() / FIELDS >= limits.maxInflightAppends() || weight >= limits.maxInflightBytes();
     }
 
     boolean isEmpty() {
-        return sent.isEmpty();
+        return sent.size() == 0;
     }
 
     void add(long lastIndex, long messageWeight, long nowNanos) {
-        sent.add(new Sent(lastIndex, messageWeight, nowNanos));
+        sent.add(lastIndex);
+        sent.add(messageWeight);
+        sent.add(nowNanos);
         weight += messageWeight;
     }
 
     /** Removes all appends whose last entry is at or before this index. */
     void acknowledge(long matchIndex) {
-        for (Sent oldest = sent.peek(); oldest != null && oldest.lastIndex <= matchIndex; oldest = sent.peek()) {
-            weight -= oldest.weight;
+        while (!isEmpty() && sent.get(0) <= matchIndex) {
+            sent.remove();
+            weight -= sent.remove();
             sent.remove();
         }
     }
 
     boolean oldestIsOlderThan(long nanos, long nowNanos) {
-        Sent oldest = sent.peek();
-        return oldest != null && nowNanos - oldest.sentAtNanos > nanos;
+        return !isEmpty() && nowNanos - sent.get(2) > nanos;
     }
 
     void clear() {
-        sent.clear();
-        weight = 0;
+        acknowledge(Long.MAX_VALUE);
     }
 }

@@ -1,15 +1,13 @@
 package io.jangada.core.role;
 
+import io.jangada.core.log.LongQueue;
 import io.jangada.core.model.Entry;
-import java.util.ArrayDeque;
-import java.util.Deque;
 
 /** Limits the size of the commands that a leader has appended and that are not applicable yet. */
 final class UncommittedBytes {
+    /** The index and then the weight of each command. */
+    private final LongQueue appended = new LongQueue();
 
-    private record Appended(long index, int weight) {}
-
-    private final Deque<Appended> appended = new ArrayDeque<>();
     private final long limit;
     private long weight;
 
@@ -22,14 +20,15 @@ final class UncommittedBytes {
     }
 
     void appended(Entry entry) {
-        appended.add(new Appended(entry.index(), entry.weight()));
+        appended.add(entry.index());
+        appended.add(entry.weight());
         weight += entry.weight();
     }
 
     void releaseTo(long index) {
-        for (Appended oldest = appended.peek(); oldest != null && oldest.index <= index; oldest = appended.peek()) {
-            weight -= oldest.weight;
+        while (appended.size() > 0 && appended.get(0) <= index) {
             appended.remove();
+            weight -= appended.remove();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.testkit.explore;
 
 import io.jangada.core.RaftStatus;
 import io.jangada.core.harness.CoreGroup;
+import io.jangada.core.log.LongQueue;
 import io.jangada.core.step.Effects;
 import io.jangada.testkit.check.Slot;
 import java.io.ByteArrayOutputStream;
@@ -46,6 +47,7 @@ final class Shape {
         STRING,
         BYTES,
         LONGS,
+        LONG_QUEUE,
         OBJECTS,
         BITS,
         STREAM,
@@ -76,6 +78,7 @@ final class Shape {
             Map.entry(Boolean.class, Form.CONSTANT),
             Map.entry(byte[].class, Form.BYTES),
             Map.entry(long[].class, Form.LONGS),
+            Map.entry(LongQueue.class, Form.LONG_QUEUE),
             Map.entry(BitSet.class, Form.BITS),
             Map.entry(ByteArrayOutputStream.class, Form.STREAM),
             Map.entry(ArrayList.class, Form.ARRAY_LIST),

@@ -1,6 +1,7 @@
 package io.jangada.testkit.explore;
 
 import io.jangada.core.harness.CoreGroup;
+import io.jangada.core.log.LongQueue;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -163,6 +164,7 @@ final class StateCodec {
             case STREAM -> writeBytes(((ByteArrayOutputStream) object).toByteArray(), out);
             case BITS -> writeBytes(((BitSet) object).toByteArray(), out);
             case LONGS -> writeLongs((long[]) object, out);
+            case LONG_QUEUE -> writeQueue((LongQueue) object, out);
             case OBJECTS -> writeObjects((Object[]) object, out);
             case ARRAY_LIST, ARRAY_DEQUE, HASH_SET, TREE_SET, FIXED_LIST, FIXED_SET ->
                 writeElements((Collection<?>) object, out);
@@ -205,6 +207,13 @@ final class StateCodec {
         out.write(used);
         for (int i = 0; i < used; i++) {
             writeLong(array[i], out);
+        }
+    }
+
+    private void writeQueue(LongQueue queue, Varints out) {
+        out.write(queue.size());
+        for (int i = 0; i < queue.size(); i++) {
+            writeLong(queue.get(i), out);
         }
     }
 
@@ -307,6 +316,7 @@ final class StateCodec {
             }
             case BITS -> shape.visit(BitSet.valueOf(readBytes()), graph);
             case LONGS -> readLongs(shape);
+            case LONG_QUEUE -> readQueue(shape.visit(new LongQueue(), graph));
             case OBJECTS -> readObjects(shape);
             case ARRAY_LIST -> readElements(shape.visit(new ArrayList<>(), graph));
             case ARRAY_DEQUE -> readElements(shape.visit(new ArrayDeque<>(2), graph));
@@ -345,6 +355,13 @@ final class StateCodec {
             array[i] = readLong();
         }
         return array;
+    }
+
+    private LongQueue readQueue(LongQueue queue) {
+        for (int left = buffer.readInt(); left > 0; left--) {
+            queue.add(readLong());
+        }
+        return queue;
     }
 
     private Object readObjects(Shape shape) throws ReflectiveOperationException {
