@@ -25,6 +25,9 @@ final class EntryRange {
 
     /** The result of {@link #liveBytes}, or a negative number if the extents must be counted again. */
     private long liveBytes;
+    /** The lowest segment of all extents. Valid whenever {@link #liveBytes} is. */
+    private long firstSegment;
+
     /** True if the next record does not directly follow the previous one in the segment. */
     private boolean interrupted;
 
@@ -92,19 +95,21 @@ final class EntryRange {
 
     /** Returns the lowest number of a segment with entries of this range, or {@code other} if that is lower. */
     long firstSegment(long other) {
-        long first = other;
-        for (Extent extent : extents) {
-            first = Math.min(first, extent.segment());
-        }
-        return first;
+        countIfNeeded();
+        return Math.min(firstSegment, other);
     }
 
     /** Returns an estimate of the disk space that the entries need. */
     long liveBytes() {
+        countIfNeeded();
+        return liveBytes;
+    }
+
+    private void countIfNeeded() {
         if (liveBytes < 0) {
             liveBytes = extents.stream().mapToLong(Extent::liveBytes).sum();
+            firstSegment = extents.stream().mapToLong(Extent::segment).min().orElse(Long.MAX_VALUE);
         }
-        return liveBytes;
     }
 
     /** Returns the first extent in this segment that has entries after this index, or null. */
@@ -150,6 +155,7 @@ final class EntryRange {
         if (last == null || last.segment() != place.segment() || (interrupted && !shared)) {
             last = new Extent(place.segment(), lastIndex + 1);
             extents.add(last);
+            firstSegment = Math.min(firstSegment, place.segment());
             interrupted = false;
         }
         long before = last.liveBytes();
