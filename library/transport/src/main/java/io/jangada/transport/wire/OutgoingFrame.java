@@ -3,41 +3,18 @@ package io.jangada.transport.wire;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.core.message.AppendRequest;
-import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
-import io.jangada.core.message.ChangeResponse;
-import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ExtensionCodec;
-import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.ForwardRequest;
-import io.jangada.core.message.ForwardResponse;
-import io.jangada.core.message.FoundingQuery;
-import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.GroupRow;
-import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.HistoryNotice;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
-import io.jangada.core.message.MessageHandler;
 import io.jangada.core.message.MovedNotice;
-import io.jangada.core.message.PreVoteRequest;
-import io.jangada.core.message.PreVoteResponse;
-import io.jangada.core.message.ReadIndexRequest;
-import io.jangada.core.message.ReadIndexResponse;
-import io.jangada.core.message.RemovalQuery;
-import io.jangada.core.message.RemovalReport;
-import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
-import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.SnapshotRequest;
-import io.jangada.core.message.SnapshotResponse;
-import io.jangada.core.message.StateNotice;
-import io.jangada.core.message.TimeoutNow;
-import io.jangada.core.message.TransferNotice;
-import io.jangada.core.message.VoteRequest;
-import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.MembershipCodec;
 import java.util.List;
@@ -50,26 +27,24 @@ import java.util.Map;
  * <p>This is the only object that is allocated for each message. Any thread creates it; the thread of the connection
  * encodes it.
  */
-public final class OutgoingFrame implements MessageHandler {
+public final class OutgoingFrame {
     private static final byte[] NOTHING = {};
 
     private final GroupId group;
     private final Message message;
     private final boolean extensible;
-    private MessageType type = MessageType.VOTE_RESPONSE;
-    private long bodyBytes;
-    private byte[] membership = NOTHING;
+    private final MessageType type;
+    private final byte[] membership;
+    private final long bodyBytes;
 
     private OutgoingFrame(GroupId group, Message message, boolean extensible) {
         this.group = group;
         this.message = message;
         this.extensible = extensible;
         Message content = ReplicaMessage.unwrap(message);
-        if (content instanceof ExtensionMessage extension) {
-            onExtension(extension);
-        } else {
-            content.accept(this);
-        }
+        this.type = MessageType.of(content);
+        this.membership = membershipOf(content);
+        this.bodyBytes = variableBytesOf(content, extensible) + type.fixedBytes() + membership.length;
     }
 
     /**
@@ -139,148 +114,41 @@ public final class OutgoingFrame implements MessageHandler {
         return membership;
     }
 
-    private void is(MessageType type, long variableBytes) {
-        this.type = type;
-        this.bodyBytes = type.fixedBytes() + variableBytes;
-    }
-
-    private void onExtension(ExtensionMessage extension) {
-        if (extension instanceof HostHeartbeat heartbeat) {
-            Map<Long, GroupRow> table = heartbeat.table();
-            is(MessageType.HOST_HEARTBEAT, table == null ? 0 : (long) table.size() * MessageType.GROUP_ROW_BYTES);
-        } else if (extension instanceof RemovalQuery) {
-            is(MessageType.REMOVAL_QUERY, 0);
-        } else if (extension instanceof RemovalReport) {
-            is(MessageType.REMOVAL_REPORT, 0);
-        } else if (extension instanceof FoundingQuery) {
-            is(MessageType.FOUNDING_QUERY, 0);
-        } else if (extension instanceof FoundingReport) {
-            is(MessageType.FOUNDING_REPORT, 0);
-        } else if (extension instanceof ReplicaNotice) {
-            is(MessageType.REPLICA_NOTICE, 0);
-        } else if (extension instanceof StateNotice) {
-            is(MessageType.STATE_NOTICE, 0);
-        } else if (extension instanceof TransferNotice) {
-            is(MessageType.TRANSFER_NOTICE, 0);
-        } else if (extension instanceof HistoryNotice notice) {
-            membership = MembershipCodec.encode(notice.latest().membership());
-            is(MessageType.HISTORY_NOTICE, membership.length);
-        } else if (extension instanceof MovedNotice notice) {
-            membership = MembershipCodec.encode(notice.members());
-            is(MessageType.MOVED_NOTICE, membership.length);
-        } else {
-            throw new IllegalArgumentException(extension + " has no message type");
+    private static byte[] membershipOf(Message message) {
+        if (message instanceof HistoryNotice notice) {
+            return MembershipCodec.encode(notice.latest().membership());
+        } else if (message instanceof MovedNotice notice) {
+            return MembershipCodec.encode(notice.members());
+        } else if (message instanceof SnapshotRequest request) {
+            return MembershipCodec.encode(request.snapshot().membership().membership());
         }
+        return message instanceof ChangeRequest request ? MembershipCodec.encode(request.change()) : NOTHING;
     }
 
-    @Override
-    public void onPreVoteRequest(PreVoteRequest message) {
-        is(MessageType.PRE_VOTE_REQUEST, 0);
+    /** Returns the bytes of a body in addition to its fixed fields and its membership. */
+    private static long variableBytesOf(Message message, boolean extensible) {
+        if (message instanceof AppendRequest request) {
+            return sizeOf(request.entries(), extensible ? Long.BYTES : 0);
+        } else if (message instanceof HeartbeatResponse) {
+            return extensible ? 2 * Long.BYTES : 0;
+        } else if (message instanceof ForwardRequest request) {
+            return request.command().length;
+        } else if (message instanceof SnapshotRequest request) {
+            return request.chunk().length;
+        } else if (message instanceof RepairResponse response) {
+            return sizeOf(response.entries(), 0);
+        }
+        Map<Long, GroupRow> table = message instanceof HostHeartbeat heartbeat ? heartbeat.table() : null;
+        return table == null ? 0 : (long) table.size() * MessageType.GROUP_ROW_BYTES;
     }
 
-    @Override
-    public void onPreVoteResponse(PreVoteResponse message) {
-        is(MessageType.PRE_VOTE_RESPONSE, 0);
-    }
-
-    @Override
-    public void onVoteRequest(VoteRequest message) {
-        is(MessageType.VOTE_REQUEST, 0);
-    }
-
-    @Override
-    public void onVoteResponse(VoteResponse message) {
-        is(MessageType.VOTE_RESPONSE, 0);
-    }
-
-    @Override
-    public void onAppendRequest(AppendRequest message) {
-        long origins = extensible ? (long) Long.BYTES * message.entries().size() : 0;
-        is(MessageType.APPEND_REQUEST, sizeOf(message.entries()) + origins);
-    }
-
-    private static long sizeOf(List<Entry> entries) {
+    private static long sizeOf(List<Entry> entries, int originBytes) {
         long size = 0;
-        for (Entry entry : entries) {
-            size += (long) EntryCodec.HEADER_BYTES + entry.payload().length;
+        for (int i = 0; i < entries.size(); i++) {
+            size += (long) EntryCodec.HEADER_BYTES
+                    + originBytes
+                    + entries.get(i).payload().length;
         }
         return size;
-    }
-
-    @Override
-    public void onAppendResponse(AppendResponse message) {
-        is(MessageType.APPEND_RESPONSE, 0);
-    }
-
-    @Override
-    public void onHeartbeatRequest(HeartbeatRequest message) {
-        is(MessageType.HEARTBEAT_REQUEST, 0);
-    }
-
-    @Override
-    public void onHeartbeatResponse(HeartbeatResponse message) {
-        is(MessageType.HEARTBEAT_RESPONSE, extensible ? 2 * Long.BYTES : 0);
-    }
-
-    @Override
-    public void onReadIndexRequest(ReadIndexRequest message) {
-        is(MessageType.READ_INDEX_REQUEST, 0);
-    }
-
-    @Override
-    public void onReadIndexResponse(ReadIndexResponse message) {
-        is(MessageType.READ_INDEX_RESPONSE, 0);
-    }
-
-    @Override
-    public void onForwardRequest(ForwardRequest message) {
-        is(MessageType.FORWARD_REQUEST, message.command().length);
-    }
-
-    @Override
-    public void onForwardResponse(ForwardResponse message) {
-        is(MessageType.FORWARD_RESPONSE, 0);
-    }
-
-    @Override
-    public void onCommitNotice(CommitNotice message) {
-        is(MessageType.COMMIT_NOTICE, 0);
-    }
-
-    @Override
-    public void onTimeoutNow(TimeoutNow message) {
-        is(MessageType.TIMEOUT_NOW, 0);
-    }
-
-    @Override
-    public void onSnapshotRequest(SnapshotRequest message) {
-        membership = MembershipCodec.encode(message.snapshot().membership().membership());
-        is(MessageType.SNAPSHOT_REQUEST, (long) membership.length + message.chunk().length);
-    }
-
-    @Override
-    public void onSnapshotResponse(SnapshotResponse message) {
-        is(MessageType.SNAPSHOT_RESPONSE, 0);
-    }
-
-    @Override
-    public void onChangeRequest(ChangeRequest message) {
-        membership = MembershipCodec.encode(message.change());
-        is(MessageType.CHANGE_REQUEST, membership.length);
-    }
-
-    @Override
-    public void onChangeResponse(ChangeResponse message) {
-        is(MessageType.CHANGE_RESPONSE, 0);
-    }
-
-    @Override
-    public void onRepairRequest(RepairRequest message) {
-        is(MessageType.REPAIR_REQUEST, 0);
-    }
-
-    @Override
-    public void onRepairResponse(RepairResponse message) {
-        is(MessageType.REPAIR_RESPONSE, sizeOf(message.entries()));
     }
 }
