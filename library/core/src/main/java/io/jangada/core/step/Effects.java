@@ -43,20 +43,17 @@ public final class Effects {
      */
     public record Promise(Message message, long afterSequence) {}
 
-    /** A request to read from the disk. */
-    sealed interface Reading permits Load, RepairRead, ReadChunk {}
-
     /**
      * Requests entries to send to a follower or to compare with a leader's, from {@code fromIndex} to {@code toIndex}
      * inclusive: as many as fit into {@code maxBytes}, but at least one.
      */
-    public record Load(NodeId peer, long term, long fromIndex, long toIndex, int maxBytes) implements Reading {}
+    public record Load(NodeId peer, long term, long fromIndex, long toIndex, int maxBytes) {}
 
     /**
      * Requests entries for a node with a damaged disk, up to {@code toIndex} inclusive: as many as fit into
      * {@code maxBytes}, but at least one. Intact entries after a gap of this log count as well.
      */
-    public record RepairRead(RepairRequest request, long toIndex, int maxBytes) implements Reading {}
+    public record RepairRead(RepairRequest request, long toIndex, int maxBytes) {}
 
     /**
      * Reports that a proposal was appended, but is not committed yet. It succeeds if and only if the entry that is
@@ -80,8 +77,7 @@ public final class Effects {
     }
 
     /** Requests a piece of a snapshot for a follower, from {@code offset} and at most {@code maxBytes} long. */
-    public record ReadChunk(NodeId peer, long term, SnapshotMeta snapshot, long offset, int maxBytes)
-            implements Reading {}
+    public record ReadChunk(NodeId peer, long term, SnapshotMeta snapshot, long offset, int maxBytes) {}
 
     /** Reports that a membership change was rejected without any effect. */
     public record ChangeRefused(long requestId, ChangeRefusal reason) {}
@@ -98,7 +94,9 @@ public final class Effects {
 
     /** The lists that most steps leave empty. */
     private static final class Rare {
-        final List<Reading> readings = new ArrayList<>();
+        final List<Load> loads = new ArrayList<>();
+        final List<RepairRead> repairReads = new ArrayList<>();
+        final List<ReadChunk> readChunks = new ArrayList<>();
         final List<Refused> refused = new ArrayList<>();
         final List<String> warnings = new ArrayList<>();
         final List<SnapshotRequest> stageChunks = new ArrayList<>();
@@ -149,11 +147,11 @@ public final class Effects {
     }
 
     public void load(Load load) {
-        rare().readings.add(load);
+        rare().loads.add(load);
     }
 
     public void readForRepair(RepairRead read) {
-        rare().readings.add(read);
+        rare().repairReads.add(read);
     }
 
     public void appended(long requestId, long index, long term) {
@@ -173,7 +171,7 @@ public final class Effects {
     }
 
     public void readChunk(ReadChunk request) {
-        rare().readings.add(request);
+        rare().readChunks.add(request);
     }
 
     public void stageChunk(SnapshotRequest request) {
@@ -224,24 +222,11 @@ public final class Effects {
     }
 
     public List<Load> loads() {
-        return readings(Load.class);
+        return rare().loads;
     }
 
     public List<RepairRead> repairReads() {
-        return readings(RepairRead.class);
-    }
-
-    private <T extends Reading> List<T> readings(Class<T> kind) {
-        if (rare == null || rare.readings.isEmpty()) {
-            return List.of();
-        }
-        List<T> found = new ArrayList<>();
-        for (Reading reading : rare.readings) {
-            if (kind.isInstance(reading)) {
-                found.add(kind.cast(reading));
-            }
-        }
-        return found;
+        return rare().repairReads;
     }
 
     public List<Appended> appended() {
@@ -257,7 +242,7 @@ public final class Effects {
     }
 
     public List<ReadChunk> readChunks() {
-        return readings(ReadChunk.class);
+        return rare().readChunks;
     }
 
     /** Returns the pieces of a snapshot to store, in this order. */
@@ -294,13 +279,9 @@ public final class Effects {
 
     public void clear() {
         if (rare != null) {
-            List.of(
-                            rare.readings,
-                            rare.refused,
-                            rare.warnings,
-                            rare.stageChunks,
-                            rare.changesRefused,
-                            rare.transfersEnded)
+            List.of(rare.loads, rare.repairReads, rare.readChunks, rare.stageChunks)
+                    .forEach(List::clear);
+            List.of(rare.refused, rare.changesRefused, rare.transfersEnded, rare.warnings)
                     .forEach(List::clear);
         }
         install = null;
