@@ -196,7 +196,8 @@ final class SteppedHosts implements BenchedNode {
 
         @Override
         public void start(LocalNode<?> node) {
-            node.workers().forEach(this::run);
+            // As on a real host, the loop leaves the rounds of its node for the shared ones.
+            node.workers().forEach(worker -> run(worker instanceof Rounds own ? own.release() : worker));
         }
 
         private void run(Worker worker) {
