@@ -17,6 +17,7 @@ enum BenchScenario {
     LONG_ROUND_TRIP,
     SLOW_SYNC,
     COSTS,
+    WARM_UP,
     COUNTERS,
     PAYLOAD,
     OUTSTANDING,
@@ -42,6 +43,7 @@ enum BenchScenario {
                         Duration.ZERO,
                         List.of(NodeControl.LONG_LOG, NodeControl.SLOW_DISK, NodeControl.SLOW_SYNC));
             case COSTS -> Costs.run(setup);
+            case WARM_UP -> WarmUp.run(setup);
             case COUNTERS -> RequestCounts.run(setup);
             case PAYLOAD -> new Sweeps(setup).payload();
             case OUTSTANDING -> new Sweeps(setup).outstanding();

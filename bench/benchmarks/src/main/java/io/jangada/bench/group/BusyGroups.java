@@ -1,5 +1,7 @@
 package io.jangada.bench.group;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.bench.BenchFolder;
 import io.jangada.bench.measure.Figure;
 import io.jangada.bench.measure.Load;
@@ -23,7 +25,14 @@ final class BusyGroups {
     private static final List<String> SPEEDS =
             List.of(Figure.RATE.title, Figure.P50.title, Figure.P99.title, "retries", "leaders of the busiest host");
     private static final List<String> COSTS = Stream.concat(
-                    Stream.of("CPU µs", "sent B", "packets per 1,000", "written B", "syncs per 1,000", "disk MiB"),
+                    Stream.of(
+                            "CPU µs",
+                            "allocated B",
+                            "sent B",
+                            "packets per 1,000",
+                            "written B",
+                            "syncs per 1,000",
+                            "disk MiB"),
                     HostUsage.COLUMNS.stream())
             .toList();
 
@@ -71,7 +80,7 @@ final class BusyGroups {
         long retries = retries(cluster);
         long written = processes.writtenBytes();
         SentTraffic sent = SentTraffic.of(processes);
-        Measured measured = processes.measure(() -> hosts.run(CLIENTS, seconds));
+        Measured measured = cluster.measure(() -> hosts.run(CLIENTS, seconds));
         Load.Result result = measured.result();
         double commands = Math.max(1, result.operations());
 
@@ -79,6 +88,7 @@ final class BusyGroups {
                 result.perSecond(), result.median(), result.p99(), (int) (retries(cluster) - retries), busiest));
         List<@Nullable Object> costs = new ArrayList<>();
         costs.add(measured.cpu().toNanos() / 1e3 / commands);
+        costs.add(requireNonNull(measured.runtime()).allocatedBytes() / commands);
         SentTraffic.addTo(costs, sent, SentTraffic.of(processes), commands, commands / 1_000);
         costs.add((processes.writtenBytes() - written) / commands);
         HostUsage usage = HostUsage.of(cluster);
@@ -120,7 +130,7 @@ final class BusyGroups {
                         speeds),
                 new Table(
                         "Costs of busy groups",
-                        "CPU time, network and writes are those of all three hosts for one command, or for 1,000."
+                        "CPU time, allocations, network and writes are those of all three hosts for one command, or for 1,000."
                                 + " Syncs are counted with strace in a separate load, which is slower. The other"
                                 + " columns are for one host.",
                         columns(COSTS),

@@ -92,8 +92,12 @@ public final class Cluster implements AutoCloseable {
 
     /** Executes a load and adds its costs. */
     Measured measure(Load load) throws IOException, InterruptedException {
+        return measure(() -> run(load));
+    }
+
+    Measured measure(Processes.Execution load) throws IOException, InterruptedException {
         RuntimeWork before = runtimeWork();
-        return processes().measure(() -> run(load)).with(runtimeWork().since(before));
+        return processes().measure(load).with(runtimeWork().since(before));
     }
 
     private RuntimeWork runtimeWork() throws IOException {

@@ -37,6 +37,15 @@ final class BenchScenarioTest {
     }
 
     @Test
+    void warmUpMeasuresBothPeriods(@TempDir Path folder) throws Exception {
+        Table table = BenchScenario.WARM_UP.run(new ScenarioSetup(folder, 256, 1, 1, 8, 10_000));
+
+        assertThat(table.rows()).map(row -> row.get(0)).containsExactly("first 15 s", "warm");
+        assertThat(table.rows()).allSatisfy(row -> assertThat(row).hasSameSizeAs(table.columns()));
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
     void storeSweepReportsEachSizeAndDeletesItsFiles(@TempDir Path folder) throws Exception {
         Table table = BenchScenario.STORE_SIZE.run(new ScenarioSetup(folder, 256, 1, 1, 8, 10_000));
 
