@@ -81,7 +81,10 @@ final class NodeSettings {
     Map<NodeId, MemberInfo> members() {
         Map<NodeId, MemberInfo> infos = new HashMap<>();
         addresses.forEach((node, address) -> infos.put(
-                node, address.matches("(0\\.0\\.0\\.0|\\[::]):.*") ? MemberInfo.UNKNOWN : MemberInfo.at(address)));
+                node,
+                address.startsWith("0.0.0.0:") || address.startsWith("[::]:")
+                        ? MemberInfo.UNKNOWN
+                        : MemberInfo.at(address)));
         return infos;
     }
 }

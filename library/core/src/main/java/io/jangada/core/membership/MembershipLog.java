@@ -19,12 +19,15 @@ public final class MembershipLog {
     /** In ascending order and never empty. The first one comes from the snapshot or from the start of the group. */
     private final List<MembershipAt> memberships = new ArrayList<>();
 
+    private MembershipAt latest;
+
     /**
      * @param base the membership before the first entry of the log
      * @param later the memberships in the log; those at or before the index of {@code base} are ignored
      */
     public MembershipLog(MembershipAt base, List<MembershipAt> later) {
         memberships.add(base);
+        latest = base;
         for (MembershipAt at : later) {
             if (at.index() > base.index()) {
                 append(at);
@@ -50,7 +53,7 @@ public final class MembershipLog {
 
     /** Returns the membership in force with the index of its entry. */
     public MembershipAt latest() {
-        return memberships.get(memberships.size() - 1);
+        return latest;
     }
 
     /** Returns the membership before the latest one, or the latest one if no other is known. */
@@ -85,6 +88,7 @@ public final class MembershipLog {
             throw Invariants.violated("the membership of entry " + at.index() + " does not follow " + latest());
         }
         memberships.add(at);
+        latest = at;
     }
 
     /** Removes the memberships after this index. Returns whether another one is in force now. */
@@ -92,6 +96,7 @@ public final class MembershipLog {
         boolean changed = false;
         while (memberships.size() > 1 && latest().index() > index) {
             memberships.remove(memberships.size() - 1);
+            latest = memberships.get(memberships.size() - 1);
             changed = true;
         }
         return changed;
@@ -108,5 +113,6 @@ public final class MembershipLog {
     public void resetTo(MembershipAt base) {
         memberships.clear();
         memberships.add(base);
+        latest = base;
     }
 }

@@ -5,6 +5,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -16,12 +17,13 @@ import java.util.function.Supplier;
  */
 public final class HeartbeatRounds {
     private static final int MAX_OPEN_ROUNDS = 1024;
+    private static final Heard NEVER = new Heard();
 
     /** The latest signs of one node. */
-    private final class Heard {
+    private static final class Heard {
         long round;
         boolean confirmed;
-        long confirmedAtNanos = startNanos;
+        long confirmedAtNanos;
 
         /** A contact outside of this group shows that a node is alive, but proves nothing for reads and leases. */
         boolean hasContact;
@@ -36,7 +38,6 @@ public final class HeartbeatRounds {
     private long intervalNanos;
     private final EntryTimes entries;
     private final long startNanos;
-    private final Heard never;
     private long round;
 
     /**
@@ -50,7 +51,6 @@ public final class HeartbeatRounds {
         this.intervalNanos = intervalNanos;
         this.entries = new EntryTimes(intervalNanos / 16);
         this.startNanos = nowNanos;
-        this.never = new Heard();
     }
 
     /** Starts a round and returns its number. */
@@ -80,7 +80,7 @@ public final class HeartbeatRounds {
     }
 
     private Heard of(NodeId node) {
-        return heard.getOrDefault(node, never);
+        return heard.getOrDefault(node, NEVER);
     }
 
     private Heard update(NodeId node) {
@@ -102,7 +102,10 @@ public final class HeartbeatRounds {
      * created. This confirms leadership, but no round, because reads need a round that started after them.
      */
     public void entryAcknowledged(NodeId node, long index) {
-        entries.createdSince(index).ifPresent(atNanos -> confirm(node, atNanos));
+        OptionalLong created = entries.createdSince(index);
+        if (created.isPresent()) {
+            confirm(node, created.getAsLong());
+        }
     }
 
     /**
@@ -156,7 +159,8 @@ public final class HeartbeatRounds {
 
     /** Returns the time since the latest message was sent that this node has answered, or since the election. */
     private long unansweredForNanos(NodeId node, long nowNanos) {
-        return node.equals(self) ? 0 : nowNanos - of(node).confirmedAtNanos;
+        Heard known = of(node);
+        return node.equals(self) ? 0 : nowNanos - (known.confirmed ? known.confirmedAtNanos : startNanos);
     }
 
     /**

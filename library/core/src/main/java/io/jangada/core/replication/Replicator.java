@@ -17,10 +17,10 @@ import io.jangada.core.snapshot.SnapshotSource;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replicates the log of a leader to all other members, for one term.
@@ -34,7 +34,7 @@ public final class Replicator {
     private final RaftLog log;
     private final SnapshotSource source;
     private final AppendSender sender;
-    private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
+    private Peer[] peers = {};
 
     public Replicator(RaftConfig config, RaftLog log, long term, Membership membership) {
         this.self = config.self();
@@ -53,10 +53,20 @@ public final class Replicator {
 
     private void addPeers(Membership membership) {
         for (NodeId node : membership.members()) {
-            if (!node.equals(self)) {
-                peers.computeIfAbsent(node, id -> new Peer(id, source));
+            if (!node.equals(self) && find(node) == null) {
+                peers = Arrays.copyOf(peers, peers.length + 1);
+                peers[peers.length - 1] = new Peer(node, source);
             }
         }
+    }
+
+    private @Nullable Peer find(NodeId node) {
+        for (Peer peer : peers) {
+            if (peer.id().equals(node)) {
+                return peer;
+            }
+        }
+        return null;
     }
 
     /**
@@ -65,7 +75,7 @@ public final class Replicator {
      */
     public void membershipChanged(MembershipAt latest, long nowNanos) {
         addPeers(latest.membership());
-        for (Peer peer : peers.values()) {
+        for (Peer peer : peers) {
             if (latest.membership().isMember(peer.id())) {
                 peer.setMember();
             } else {
@@ -76,7 +86,7 @@ public final class Replicator {
 
     /** Resets the state of a node that has connected with another data folder, so its log is unknown. */
     public void forget(NodeId node) {
-        peers.computeIfPresent(node, (id, known) -> known.withoutLog());
+        Arrays.setAll(peers, i -> peers[i].id().equals(node) ? peers[i].withoutLog() : peers[i]);
     }
 
     /** Announces every commit at once from now on, because a read of a follower may wait for it. */
@@ -91,14 +101,14 @@ public final class Replicator {
         if (node.equals(self)) {
             return log.persistedIndex();
         }
-        Peer peer = peers.get(node);
+        Peer peer = find(node);
         return peer == null ? 0 : peer.matchIndex();
     }
 
     /** Returns the last entry that is durable on all followers. */
     public long lowestMatchIndex() {
         long lowest = log.lastIndex();
-        for (Peer peer : peers.values()) {
+        for (Peer peer : peers) {
             lowest = Math.min(lowest, peer.matchIndex());
         }
         return lowest;
@@ -112,7 +122,7 @@ public final class Replicator {
      */
     public long keptAfter(ToLongFunction<NodeId> unheardForNanos) {
         long lowest = Long.MAX_VALUE;
-        for (Peer peer : peers.values()) {
+        for (Peer peer : peers) {
             long index = peer.continuesAfter();
             if (index < lowest && source.mayKeepAfter(index, unheardForNanos.applyAsLong(peer.id()))) {
                 lowest = index;
@@ -123,7 +133,7 @@ public final class Replicator {
 
     /** Returns whether all followers accept entries and know the commit index, so that a heartbeat has no news. */
     public boolean areAllUpToDate() {
-        for (Peer peer : peers.values()) {
+        for (Peer peer : peers) {
             boolean replicates = peer.state() == State.REPLICATE && !peer.isRemoved();
             // An unanswered append already contains the commit index, or its response will cause a notice.
             if (!replicates || (!peer.hasInflights() && peer.commitSent() < log.commitIndex())) {
@@ -139,8 +149,8 @@ public final class Replicator {
      * @param unheardForNanos the time since each node was heard
      */
     public List<PeerProgress> progress(ToLongFunction<NodeId> unheardForNanos) {
-        List<PeerProgress> progress = new ArrayList<>(peers.size());
-        for (Peer peer : peers.values()) {
+        List<PeerProgress> progress = new ArrayList<>(peers.length);
+        for (Peer peer : peers) {
             progress.add(peer.progress(unheardForNanos.applyAsLong(peer.id())));
         }
         return progress;
@@ -148,7 +158,7 @@ public final class Replicator {
 
     /** Sends every follower everything that it can take now. */
     public void sendToAll(long nowNanos, Effects out) {
-        for (Peer peer : peers.values()) {
+        for (Peer peer : peers) {
             sender.send(peer, nowNanos, out);
         }
     }
@@ -160,8 +170,11 @@ public final class Replicator {
      *     probe only when it has answered a heartbeat
      */
     public void repeatLost(long round, ToLongFunction<NodeId> unheardForNanos, long nowNanos, Effects out) {
-        peers.values().removeIf(peer -> peer.isFinished(nowNanos));
-        for (Peer peer : peers.values()) {
+        List<Peer> open = new ArrayList<>(Arrays.asList(peers));
+        if (open.removeIf(peer -> peer.isFinished(nowNanos))) {
+            peers = open.toArray(new Peer[0]);
+        }
+        for (Peer peer : peers) {
             peer.restartIfUnanswered(timing, nowNanos);
             if (!peer.isProbing() || peer.needsSnapshot()) {
                 sender.send(peer, nowNanos, out);
@@ -177,7 +190,7 @@ public final class Replicator {
 
     /** Handles the response to an append. Returns whether the follower's match index has risen. */
     public boolean onAppendResponse(AppendResponse response, long nowNanos, Effects out) {
-        Peer peer = peers.get(response.from());
+        Peer peer = find(response.from());
         if (peer == null || response.matchIndex() > log.lastIndex() || response.matchIndex() < 0) {
             return false;
         }
@@ -196,7 +209,7 @@ public final class Replicator {
 
     /** Handles the response to a heartbeat. It shows whether earlier entries are lost. */
     public void onHeartbeatResponse(HeartbeatResponse response, long nowNanos, Effects out) {
-        Peer peer = peers.get(response.from());
+        Peer peer = find(response.from());
         if (peer == null) {
             return;
         }
@@ -210,7 +223,7 @@ public final class Replicator {
 
     /** Handles a new connection. All unanswered messages of the previous one count as lost. */
     public void onPeerConnected(NodeId node, long nowNanos, Effects out) {
-        Peer peer = peers.get(node);
+        Peer peer = find(node);
         if (peer != null && peer.state() == State.SNAPSHOT) {
             peer.snapshot().onPeerConnected(source, nowNanos, out);
         } else if (peer != null) {
@@ -221,7 +234,7 @@ public final class Replicator {
 
     /** Sends entries that have been read from the disk, if the follower still needs them next. */
     public void onLoaded(Event.Loaded loaded, long nowNanos, Effects out) {
-        Peer peer = peers.get(loaded.request().peer());
+        Peer peer = find(loaded.request().peer());
         if (peer == null || loaded.request().term() != source.term()) {
             return;
         }
@@ -239,7 +252,7 @@ public final class Replicator {
 
     /** Continues all snapshot transfers that are due. */
     public void sendSnapshots(long nowNanos, Effects out) {
-        for (Peer peer : peers.values()) {
+        for (Peer peer : peers) {
             if (peer.state() == State.SNAPSHOT) {
                 peer.snapshot().proceed(source, nowNanos, out);
             }
@@ -249,7 +262,7 @@ public final class Replicator {
     /** Returns the time of the next {@link #sendSnapshots}, or {@code otherDeadlineNanos} if that is earlier. */
     public long nextDeadlineNanos(long otherDeadlineNanos) {
         long deadline = otherDeadlineNanos;
-        for (Peer peer : peers.values()) {
+        for (Peer peer : peers) {
             deadline = peer.snapshot().earliestDeadlineNanos(deadline);
         }
         return deadline;
@@ -257,7 +270,7 @@ public final class Replicator {
 
     /** Sends a chunk of a snapshot that has been read from the disk. */
     public void onChunkRead(Event.ChunkRead read, long nowNanos, Effects out) {
-        Peer peer = peers.get(read.request().peer());
+        Peer peer = find(read.request().peer());
         if (peer != null) {
             peer.snapshot().onChunkRead(read, source, nowNanos, out);
         }
@@ -267,7 +280,7 @@ public final class Replicator {
      * Handles the response to a snapshot chunk. It cannot commit anything: a snapshot covers only committed entries.
      */
     public void onSnapshotResponse(SnapshotResponse response, long nowNanos, Effects out) {
-        Peer peer = peers.get(response.from());
+        Peer peer = find(response.from());
         long index = response.snapshotIndex();
         if (peer != null && index >= 1 && index <= log.commitIndex() && isExpected(peer, response)) {
             switch (response.outcome()) {

@@ -69,7 +69,7 @@ final class Replicas {
     }
 
     private long heardOf(NodeId node) {
-        return ofCurrentFolder(node, heard.getOrDefault(node, FIRST));
+        return heard.isEmpty() ? FIRST : ofCurrentFolder(node, heard.getOrDefault(node, FIRST));
     }
 
     /** Generations start again at 0 in a new data folder, so those of another folder are not comparable. */
@@ -110,8 +110,8 @@ final class Replicas {
      * all groups. Such a version receives no envelopes.
      */
     private boolean mustNotReadLog(Message message) {
-        return context.features().lacks(message.to(), PeerFeature.REPLICAS)
-                && SenderFilter.isFromLeader(message)
+        return SenderFilter.isFromLeader(message)
+                && context.features().lacks(message.to(), PeerFeature.REPLICAS)
                 && hasReturnedMember(context.membership());
     }
 

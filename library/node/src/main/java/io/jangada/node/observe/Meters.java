@@ -18,10 +18,12 @@ import org.slf4j.LoggerFactory;
 public final class Meters {
     private static final Logger LOG = LoggerFactory.getLogger(Meters.class);
 
+    private static final MetricsListener[] NONE = {};
+
     private final Clock clock;
     private final @Nullable GroupId group;
     /** Replaced at each change, and never modified. */
-    private volatile MetricsListener[] listeners = {};
+    private volatile MetricsListener[] listeners = NONE;
 
     private @Nullable Restored lastRestored;
 
@@ -47,7 +49,7 @@ public final class Meters {
     public synchronized void remove(MetricsListener listener) {
         List<MetricsListener> next = new ArrayList<>(List.of(listeners));
         next.remove(listener);
-        listeners = next.toArray(new MetricsListener[0]);
+        listeners = next.toArray(NONE);
     }
 
     /** Returns whether there is a listener. Without one, measure nothing. */

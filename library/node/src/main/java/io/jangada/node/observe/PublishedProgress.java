@@ -36,9 +36,11 @@ public final class PublishedProgress {
         if (latest.isEmpty() ? leads : !leads || nowNanos - publishedAtNanos >= timing.heartbeatIntervalNanos()) {
             publishedAtNanos = nowNanos;
             latest = raft.progress(nowNanos);
-            silentSince
-                    .keySet()
-                    .removeIf(node -> latest.stream().map(PeerProgress::node).noneMatch(node::equals));
+            if (!silentSince.isEmpty()) {
+                silentSince
+                        .keySet()
+                        .retainAll(latest.stream().map(PeerProgress::node).toList());
+            }
             latest.forEach(member -> observe(member, timing.electionTimeoutMinNanos(), nowNanos));
         }
     }

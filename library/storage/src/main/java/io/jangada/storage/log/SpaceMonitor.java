@@ -97,7 +97,10 @@ public final class SpaceMonitor {
             // Only the log can use these files. Snapshots and the state machine would fail on a full disk.
             spares.deleteAll();
         }
-        level = levelOf(usable - ownBytes, reserve, level);
+        SpaceLevel current = levelOf(usable - ownBytes, reserve, level);
+        if (current != level) {
+            level = current;
+        }
         return new StorageSpace(disk.location(), usable, reserve + ownBytes, level);
     }
 
