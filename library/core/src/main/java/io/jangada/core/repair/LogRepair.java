@@ -87,14 +87,13 @@ public final class LogRepair {
     /** Returns the entries to request next, or null. */
     private @Nullable Missing missing() {
         Salvage later = damage.firstAfterGap();
-        if (damage.isSnapshotMissing()) {
+        LogPosition end = damage.acknowledged();
+        if ((later == null && !isMissing(end)) || damage.isSnapshotMissing()) {
             return null;
         }
-        if (later != null) {
-            return new Missing(later.firstIndex() - 1, later.first(), later.last());
-        }
-        LogPosition end = damage.acknowledged();
-        return isMissing(end) ? new Missing(end.index(), end, end) : null;
+        return later == null
+                ? new Missing(end.index(), end, end)
+                : new Missing(later.firstIndex() - 1, later.first(), later.last());
     }
 
     /**

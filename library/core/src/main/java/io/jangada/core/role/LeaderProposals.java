@@ -50,7 +50,8 @@ final class LeaderProposals {
             }
             return;
         }
-        for (Proposal proposal : event.proposals()) {
+        for (int i = 0; i < event.proposals().size(); i++) {
+            Proposal proposal = event.proposals().get(i);
             Refusal refusal = refusalOf(proposal.command());
             if (refusal == null) {
                 Entry entry = append(proposal.command(), Origins.of(context.self(), proposal.requestId()));

@@ -99,11 +99,11 @@ final class MemberStates {
      */
     boolean needsReports() {
         for (NodeId member : context.others()) {
-            Report report = reports.get(member);
-            if (mustReport(member)
-                    && isLive.test(member)
-                    && (report == null || !report.reaches(context.log.commitIndex()))) {
-                return true;
+            if (mustReport(member) && isLive.test(member)) {
+                Report report = reports.get(member);
+                if (report == null || !report.reaches(context.log.commitIndex())) {
+                    return true;
+                }
             }
         }
         return false;

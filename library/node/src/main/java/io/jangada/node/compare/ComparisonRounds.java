@@ -172,7 +172,8 @@ final class ComparisonRounds {
         runTimers(status, turn);
         long dueNanos = Math.min(afterLoad.dueNanos(), routine.dueNanos());
         long afterIndex = local.loadedIndex;
-        for (Waiting each : waiting) {
+        for (int i = 0; i < waiting.size(); i++) {
+            Waiting each = waiting.get(i);
             dueNanos = Math.min(dueNanos, each.deadlineNanos);
             afterIndex = Math.max(afterIndex, each.afterIndex);
         }

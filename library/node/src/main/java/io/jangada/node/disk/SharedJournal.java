@@ -55,11 +55,11 @@ public final class SharedJournal extends Rounds {
 
     @Override
     protected void runSteps(int size, long nowNanos) {
-        exclusively.execute(() -> writeAndSync(nowNanos));
+        exclusively.execute(() -> writeAndSync(size, nowNanos));
     }
 
-    private void writeAndSync(long nowNanos) {
-        List<Member> round = new ArrayList<>();
+    private void writeAndSync(int size, long nowNanos) {
+        List<Member> round = new ArrayList<>(size);
         // A member cannot become ready again before it leaves its step, so this loop ends.
         for (Member member = nextReady(); member != null; member = nextReady()) {
             if (member.enter()) {

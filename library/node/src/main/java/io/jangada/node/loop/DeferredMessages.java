@@ -1,7 +1,6 @@
 package io.jangada.node.loop;
 
 import io.jangada.core.message.Message;
-import io.jangada.core.step.Effects;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 
@@ -35,11 +34,11 @@ final class DeferredMessages {
     }
 
     /** Sends the message at once if the writes that it depends on are durable, and otherwise keeps it. */
-    void add(Effects.Promise promise) {
-        if (promise.afterSequence() <= persistedSequence) {
-            send.accept(promise.message());
+    void add(Message message, long afterSequence) {
+        if (afterSequence <= persistedSequence) {
+            send.accept(message);
         } else if (waiting.size() < MAX_WAITING) {
-            waiting.add(new Deferred(promise.afterSequence(), order++, promise.message()));
+            waiting.add(new Deferred(afterSequence, order++, message));
         }
     }
 

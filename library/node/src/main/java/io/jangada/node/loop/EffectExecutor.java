@@ -142,7 +142,7 @@ public final class EffectExecutor<R> {
         for (int i = 0; i < effects.promises().size(); i++) {
             var promise = effects.promises().get(i);
             // The receiver is the replica that has asked, even if another one replaces it before the write ends.
-            deferred.add(new Effects.Promise(complete(promise.message()), promise.afterSequence()));
+            deferred.add(complete(promise.message()), promise.afterSequence());
         }
         for (int i = 0; i < effects.appended().size(); i++) {
             var position = effects.appended().get(i);

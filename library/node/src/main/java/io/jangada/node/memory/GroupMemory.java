@@ -102,8 +102,9 @@ public final class GroupMemory {
 
     /** Ends the count of a message. The host sees that after the next turn of the loop. */
     public void release(Message message) {
-        if (host != null) {
-            receivedBytes.addAndGet(-contentBytes(message));
+        long bytes = host == null ? 0 : contentBytes(message);
+        if (bytes > 0) {
+            receivedBytes.addAndGet(-bytes);
         }
     }
 

@@ -100,7 +100,8 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
             return List.of();
         }
         List<Proposal> proposals = new ArrayList<>(commands.size());
-        for (Request.Propose<R> command : commands) {
+        for (int i = 0; i < commands.size(); i++) {
+            Request.Propose<R> command = commands.get(i);
             command.submitted(status.term(), nowNanos);
             command.onLeader = status.leads();
             command.inDoubt = false;

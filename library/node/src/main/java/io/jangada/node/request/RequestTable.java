@@ -33,7 +33,9 @@ abstract class RequestTable<T extends Request> {
         if (open.isEmpty() || request.deadlineNanos - firstDeadlineNanos < 0) {
             firstDeadlineNanos = request.deadlineNanos;
         }
-        open.remove(request.id, request);
+        if (request.id != 0) {
+            open.remove(request.id, request);
+        }
         request.id = id;
         open.put(id, request);
     }

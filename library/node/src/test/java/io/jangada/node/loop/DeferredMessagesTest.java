@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -21,17 +20,17 @@ class DeferredMessagesTest {
 
     @Test
     void sendsAtOnceIfTheWriteIsDurable() {
-        queue.add(new Effects.Promise(message(1), 0));
+        queue.add(message(1), 0);
         queue.persisted(4);
-        queue.add(new Effects.Promise(message(2), 4));
+        queue.add(message(2), 4);
         assertThat(sent).containsExactly(message(1), message(2));
     }
 
     @Test
     void sendsAfterTheWriteAndInOrder() {
-        queue.add(new Effects.Promise(message(1), 3));
-        queue.add(new Effects.Promise(message(2), 2));
-        queue.add(new Effects.Promise(message(3), 2));
+        queue.add(message(1), 3);
+        queue.add(message(2), 2);
+        queue.add(message(3), 2);
         queue.persisted(1);
         assertThat(sent).isEmpty();
         queue.persisted(2);
@@ -42,7 +41,7 @@ class DeferredMessagesTest {
 
     @Test
     void aFailedNodeSendsNothing() {
-        queue.add(new Effects.Promise(message(1), 3));
+        queue.add(message(1), 3);
         queue.clear();
         queue.persisted(3);
         assertThat(sent).isEmpty();
@@ -52,7 +51,7 @@ class DeferredMessagesTest {
     @Test
     void isBounded() {
         for (int i = 0; i < DeferredMessages.MAX_WAITING + 100; i++) {
-            queue.add(new Effects.Promise(message(i), 1));
+            queue.add(message(i), 1);
         }
         queue.persisted(1);
         assertThat(sent).hasSize(DeferredMessages.MAX_WAITING);
@@ -70,7 +69,7 @@ class DeferredMessagesTest {
             for (int step = 0; step < 50; step++) {
                 written += random.nextInt(2);
                 if (random.nextBoolean()) {
-                    some.add(new Effects.Promise(message(random.nextLong(written + 1)), written));
+                    some.add(message(random.nextLong(written + 1)), written);
                     promised++;
                 } else {
                     persisted = random.nextLong(persisted, written + 1);

@@ -123,7 +123,7 @@ public record RecordHeader(
 
     /** Returns the length of a record with a body of this length, with padding. */
     public static int sizeOf(int bodyLength) {
-        return Math.addExact(BYTES, Math.addExact(bodyLength, ALIGNMENT - 1) & -ALIGNMENT);
+        return Math.addExact(bodyLength, BYTES + ALIGNMENT - 1) & -ALIGNMENT;
     }
 
     /**
