@@ -88,7 +88,7 @@
     <jetcd.version>0.8.7</jetcd.version>
     <etcd-java.version>0.0.24</etcd-java.version>
 
-    <!-- The house's size limit of a file in lines (config/checkstyle.xml): main code, then tests. -->
+    <!-- The size limit of a file in lines (config/checkstyle.xml): main code, then tests. -->
     <jangada.main.lines>500</jangada.main.lines>
     <jangada.test.lines>700</jangada.test.lines>
     <!-- The profile `ci` also runs the tag `slow`, .ci/release the tag `release`, and the profile `long` all tests. -->

@@ -34,10 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/**
- * Each request ends exactly once, with the correct outcome, and each queue has a limit. Each test reproduces a bug that
- * a review found.
- */
+/** Each request ends exactly once, with the correct outcome, and each queue has a limit. */
 class OutcomesTest {
 
     /**
