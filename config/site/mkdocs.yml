@@ -1,6 +1,6 @@
 # .ci/site builds this site. docs_dir has only the Javadoc; hooks.py adds the pages from the source tree.
 site_name: Jangada
-docs_dir: ../../target/reports
+docs_dir: ../../target/site-input
 site_dir: ../../target/site
 use_directory_urls: false
 hooks: [hooks.py]
@@ -15,7 +15,7 @@ nav:
   - Server: docs/server/
   - Labs: docs/labs/
   - Contributing: [CONTRIBUTING.md, ARCHITECTURE.md, docs/internals/]
-  - Javadoc: apidocs/index.html
+  - Javadoc: javadoc/index.html
 
 validation: {omitted_files: warn, absolute_links: warn, unrecognized_links: warn, anchors: warn}
 
