@@ -147,10 +147,10 @@ final class ProceduresTest {
                 "no leader", LIMIT, () -> machines.tryTo(1, status).output().contains("no leader"), () -> "");
         machines.environment.put("JANGADA_USER", user);
         assertThat(machines.tryTo(1, status).output()).contains(" n1 ");
-        runOnce(ManualSection.of("backups", "Without a majority").commands());
+        runOnce(ManualSection.of("backups", "Without a quorum").commands());
 
         machines.stop(1);
-        runOnce(members("Lost majority"));
+        runOnce(members("Lost quorum"));
         start(1);
         join(4, runOnce(members("Add a member")), 2);
         assertGreeting();
@@ -187,7 +187,7 @@ final class ProceduresTest {
                 () -> "");
         assertGreeting();
 
-        runForAll(ManualSection.of("tls", "Changing certificates").commands());
+        runForAll(ManualSection.of("tls", "Certificate rotation").commands());
         for (String step : List.of("both.crt certs/ca.crt", "new/n?.* new/admin.* certs", "new/ca.crt certs")) {
             machines.run(1, "cp " + step);
             for (int machine : ALL) {
