@@ -32,7 +32,7 @@ def navigation(entry):
     index = next(read(path / "README.md") for path in (folder, folder.parent) if (path / "README.md").exists())
     names = [path.name + "/" * path.is_dir() for path in folder.iterdir()
              if path.suffix == ".md" or any(path.glob("*.md"))]
-    names.sort(key=lambda name: (name != "README.md", index.rfind("(" + name), name))
+    names.sort(key=lambda name: (name != "README.md", index.find("(" + name), name))
     return navigation([entry + name for name in names])
 
 
@@ -97,7 +97,7 @@ def from_github(text):
 
 
 def on_page_markdown(markdown, page, **_):
-    if page.file.src_uri.startswith(("docs/internals/", "docs/labs/", "CHANGELOG")):
+    if page.file.src_uri.startswith(("docs/internals/", "docs/labs/", "CHANGELOG", "javadoc/")):
         page.meta.setdefault("search", {"boost": 0.1})  # The pages for users come first.
     if "```mermaid" in markdown:  # Otherwise the theme loads Mermaid from the internet.
         return f'{markdown}\n\n<script src="{get_relative_url("assets/mermaid.js", page.url)}"></script>'

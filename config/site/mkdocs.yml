@@ -17,11 +17,12 @@ nav:
   - Contributing: [CONTRIBUTING.md, ARCHITECTURE.md, docs/internals/]
   - Javadoc: javadoc/index.html
 
+not_in_nav: javadoc/
 validation: {omitted_files: warn, absolute_links: warn, unrecognized_links: warn, anchors: warn}
 
 plugins:
   - search:
-      fields: {title: {boost: 5}}  # By default, one word in a title outweighs all words of a query in the text.
+      fields: {title: {boost: 20}}  # By default, one word in a title outweighs all words of a query in the text.
 
 theme:
   name: material
