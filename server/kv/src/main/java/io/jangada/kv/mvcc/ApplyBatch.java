@@ -140,7 +140,7 @@ public final class ApplyBatch implements AutoCloseable {
             return RangeRead.outline(meta.revision());
         }
         if (request instanceof LeaseGrantRequest grant) {
-            Lease lease = LeaseTable.grant(overlay, grant, index);
+            Lease lease = LeaseTable.grant(overlay, grant, lease(grant.id()) != null, index);
             leases.put(lease.id(), lease);
             return new KvResponse.LeaseGrant(meta.revision(), lease.id(), lease.ttlSeconds());
         }
@@ -196,9 +196,7 @@ public final class ApplyBatch implements AutoCloseable {
         for (Long id : request.ids()) {
             Lease lease = lease(id);
             if (lease != null) {
-                Lease renewed = new Lease(id, lease.ttlSeconds(), index);
-                LeaseTable.put(overlay, renewed);
-                leases.put(id, renewed);
+                leases.put(id, new Lease(id, lease.ttlSeconds(), index));
             }
             ttl.add(lease == null ? 0 : lease.ttlSeconds());
         }
@@ -213,7 +211,6 @@ public final class ApplyBatch implements AutoCloseable {
         if (request.renewedAt() != LeaseRevokeRequest.ANY && request.renewedAt() != lease.renewedAt()) {
             return new KvResponse.LeaseRevoke(meta.revision(), false);
         }
-        LeaseTable.remove(overlay, request.id());
         leases.put(request.id(), new Lease(request.id(), 0, 0));
         return change(changes -> {
             changes.deleteKeysOf(request.id());
@@ -249,6 +246,7 @@ public final class ApplyBatch implements AutoCloseable {
         BatchParts parts = new BatchParts(engine);
         draft.addTo(parts);
         overlay.addTo(parts.batch());
+        LeaseTable.write(parts.batch(), leases.values());
         meta.writeTo(parts.batch());
         engine.write(parts.batch());
         return draft.index();

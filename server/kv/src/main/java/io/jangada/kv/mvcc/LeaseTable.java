@@ -1,6 +1,7 @@
 package io.jangada.kv.mvcc;
 
 import io.jangada.kv.auth.Access;
+import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.Keyspace;
 import io.jangada.kv.index.Index;
@@ -12,6 +13,7 @@ import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.LeaseGrantRequest;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -66,34 +68,35 @@ public final class LeaseTable {
     }
 
     /**
-     * Creates the lease. From then on, older program versions cannot read the store.
+     * Returns the new lease. From then on, older program versions cannot read the store.
      *
      * @throws KvException if the ID is 0 or in use, or if the time to live is too long
      */
-    static Lease grant(Overlay overlay, LeaseGrantRequest request, long index) {
+    static Lease grant(Overlay overlay, LeaseGrantRequest request, boolean idInUse, long index) {
         if (request.id() == 0) {
             throw new KvException(KvError.LEASE_NOT_FOUND);
         }
         if (request.ttlSeconds() > LeaseGrantRequest.MAX_TTL_SECONDS) {
             throw new KvException(KvError.LEASE_TTL_TOO_LARGE);
         }
-        if (overlay.get(RecordKeys.lease(request.id())) != null) {
+        if (idInUse) {
             throw new KvException(KvError.LEASE_EXISTS);
         }
         Meta.requireFormat(overlay, Meta.FORMAT_WITH_LEASES);
-        Lease lease = new Lease(request.id(), Math.max(1, request.ttlSeconds()), index);
-        put(overlay, lease);
-        return lease;
+        return new Lease(request.id(), Math.max(1, request.ttlSeconds()), index);
     }
 
-    static void put(Overlay overlay, Lease lease) {
-        byte[] record = new byte[BYTES];
-        RecordKeys.putLong(record, TTL, lease.ttlSeconds());
-        RecordKeys.putLong(record, RENEWED_AT, lease.renewedAt());
-        overlay.put(RecordKeys.lease(lease.id()), record);
-    }
-
-    static void remove(Overlay overlay, long id) {
-        overlay.delete(RecordKeys.lease(id));
+    /** Adds the records of changed leases, and deletes those of revoked ones (entry 0). */
+    static void write(Batch batch, Collection<Lease> leases) {
+        for (Lease lease : leases) {
+            if (lease.renewedAt() == 0) {
+                batch.delete(RecordKeys.lease(lease.id()));
+            } else {
+                byte[] record = new byte[BYTES];
+                RecordKeys.putLong(record, TTL, lease.ttlSeconds());
+                RecordKeys.putLong(record, RENEWED_AT, lease.renewedAt());
+                batch.put(RecordKeys.lease(lease.id()), record);
+            }
+        }
     }
 }

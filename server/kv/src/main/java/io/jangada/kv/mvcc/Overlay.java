@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The records of leases, alarms and users, with the changes that a batch has not written yet. Not thread-safe. */
+/** The records of alarms and users, with the changes that a batch has not written yet. Not thread-safe. */
 final class Overlay {
     private final Keyspace base;
     /** Null stands for a deleted record. */
