@@ -167,7 +167,10 @@ public final class RecordKeys {
     }
 
     public static byte[] lease(long id) {
-        return ByteBuffer.allocate(9).put(LEASE).putLong(id).array();
+        byte[] key = new byte[1 + Long.BYTES];
+        key[0] = LEASE;
+        putLong(key, 1, id);
+        return key;
     }
 
     public static long idOfLease(byte[] recordKey) {
