@@ -7,12 +7,17 @@ import io.jangada.server.cluster.ClusterView;
 
 /** Creates the header of responses: cluster, member, revision of the store and current term. */
 public final class EtcdHeaders {
-    private final ClusterView clusterView;
     private final RaftNode<?> node;
 
+    /** Reads and renewals between two writes share their header. */
+    private volatile ResponseHeader last;
+
     public EtcdHeaders(ClusterView clusterView, RaftNode<?> node) {
-        this.clusterView = clusterView;
         this.node = node;
+        this.last = ResponseHeader.newBuilder()
+                .setClusterId(clusterView.cluster().value())
+                .setMemberId(clusterView.self().value())
+                .build();
     }
 
     /** Returns a header with this revision; use 0 for calls that do not access the store. */
@@ -25,11 +30,12 @@ public final class EtcdHeaders {
     }
 
     public ResponseHeader at(long revision, NodeStatus status) {
-        return ResponseHeader.newBuilder()
-                .setClusterId(clusterView.cluster().value())
-                .setMemberId(clusterView.self().value())
-                .setRevision(revision)
-                .setRaftTerm(status.raft().term())
-                .build();
+        ResponseHeader header = last;
+        long term = status.raft().term();
+        if (header.getRevision() != revision || header.getRaftTerm() != term) {
+            header = header.toBuilder().setRevision(revision).setRaftTerm(term).build();
+            last = header;
+        }
+        return header;
     }
 }
