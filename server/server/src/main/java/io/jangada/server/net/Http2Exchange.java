@@ -1,7 +1,6 @@
 package io.jangada.server.net;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -165,13 +164,13 @@ public final class Http2Exchange extends Exchange {
      * Sends a whole response with at most {@link #SMALL_BYTES} of content. Headers and trailers must be short
      * constants.
      */
-    public void writeSmall(Http2Headers first, byte[] content, Http2Headers trailers) {
-        if (received && !ended && session.canBatch(stream, content.length)) {
+    public void writeSmall(Http2Headers first, ByteBuf content, Http2Headers trailers) {
+        if (received && !ended && session.canBatch(stream, content.readableBytes())) {
             ended = true;
             session.writeInBatch(stream, first, content, trailers);
         } else {
             write(first, false);
-            write(Unpooled.wrappedBuffer(content));
+            write(content);
             write(trailers, true);
         }
     }

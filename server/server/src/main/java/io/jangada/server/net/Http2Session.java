@@ -270,14 +270,16 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
     }
 
     /** Writes a whole response for which {@link #canBatch} is true. */
-    void writeInBatch(Http2Stream stream, Http2Headers headers, byte[] content, Http2Headers trailers) {
+    void writeInBatch(Http2Stream stream, Http2Headers headers, ByteBuf content, Http2Headers trailers) {
         client.sessions().exchangeEnds();
         try {
-            encoder().flowController().incrementWindowSize(connection().connectionStream(), -content.length);
+            encoder().flowController().incrementWindowSize(connection().connectionStream(), -content.readableBytes());
             batch.add(stream.id(), headers, content, trailers);
             closeStreamLocal(stream, context().newSucceededFuture());
         } catch (Http2Exception e) {
             onError(context(), true, e);
+        } finally {
+            content.release();
         }
         flushSoon();
     }

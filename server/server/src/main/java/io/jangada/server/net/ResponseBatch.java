@@ -1,7 +1,6 @@
 package io.jangada.server.net;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -13,7 +12,6 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +37,7 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     private @Nullable Encoded reusable;
 
     private record Encoded(
-            Http2Headers headers, Http2Headers trailers, ByteBuffer headerBlock, ByteBuffer trailerBlock) {}
+            Http2Headers headers, Http2Headers trailers, ByteBuf headerBlock, ByteBuf trailerBlock) {}
 
     ResponseBatch(Http2HeadersEncoder encoder) {
         this.encoder = encoder;
@@ -57,44 +55,36 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     }
 
     /** Adds a response. Each part must fit into a frame, and the headers and trailers must be immutable. */
-    void add(int stream, Http2Headers headers, byte[] content, Http2Headers trailers) throws Http2Exception {
+    void add(int stream, Http2Headers headers, ByteBuf content, Http2Headers trailers) throws Http2Exception {
         Encoded encoded = reusable;
         if (encoded == null || encoded.headers() != headers || encoded.trailers() != trailers) {
             encoded = new Encoded(headers, trailers, encode(stream, headers), encode(stream, trailers));
             // A header of one byte refers to the table. Others can change it.
-            int bytes = encoded.headerBlock().limit() + encoded.trailerBlock().limit();
+            int bytes = encoded.headerBlock().readableBytes() + encoded.trailerBlock().readableBytes();
             reusable = bytes == headers.size() + trailers.size() ? encoded : null;
         }
-        frame(
-                Http2FrameTypes.HEADERS,
-                Http2Flags.END_HEADERS,
-                stream,
-                encoded.headerBlock().array());
+        frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, encoded.headerBlock());
         frame(Http2FrameTypes.DATA, 0, stream, content);
-        frame(
-                Http2FrameTypes.HEADERS,
-                Http2Flags.END_HEADERS | Http2Flags.END_STREAM,
-                stream,
-                encoded.trailerBlock().array());
+        frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS | Http2Flags.END_STREAM, stream, encoded.trailerBlock());
         if (frames != null && frames.writerIndex() >= FULL_BYTES) {
             flush(Objects.requireNonNull(context));
         }
     }
 
-    private ByteBuffer encode(int stream, Http2Headers headers) throws Http2Exception {
-        ByteBuf block = Unpooled.buffer();
+    private ByteBuf encode(int stream, Http2Headers headers) throws Http2Exception {
+        ByteBuf block = Unpooled.buffer(headers.size());
         encoder.encodeHeaders(stream, headers, block);
-        return ByteBuffer.wrap(ByteBufUtil.getBytes(block));
+        return block;
     }
 
-    private void frame(int type, int flags, int stream, byte[] content) {
+    private void frame(int type, int flags, int stream, ByteBuf content) {
         if (frames == null) {
             frames = Objects.requireNonNull(context).alloc().ioBuffer(usualBytes);
         }
-        frames.writeInt(content.length << 8 | type)
+        frames.writeInt(content.readableBytes() << 8 | type)
                 .writeByte(flags)
                 .writeInt(stream)
-                .writeBytes(content);
+                .writeBytes(content, content.readerIndex(), content.readableBytes());
     }
 
     private void passOn() {

@@ -10,7 +10,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.AsciiString;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
     private @Nullable Runnable nextPart;
 
     /** The only message of the response, if it is small. It is sent together with the status. */
-    private byte @Nullable [] smallMessage;
+    private @Nullable MessageLite smallMessage;
 
     private @Nullable MessageBatch batch;
     private boolean headersSent;
@@ -70,12 +69,9 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
     @Override
     public void sendMessage(A message) {
         MessageLite content = (MessageLite) message;
-        int length = content.getSerializedSize();
-        if (length <= Http2Exchange.SMALL_BYTES - MessageReader.PREFIX_BYTES
+        if (content.getSerializedSize() <= Http2Exchange.SMALL_BYTES - MessageReader.PREFIX_BYTES
                 && getMethodDescriptor().getType().serverSendsOneMessage()) {
-            counts().sent(length);
-            smallMessage = encode(content, ByteBuffer.allocate(MessageReader.PREFIX_BYTES + length))
-                    .array();
+            smallMessage = content;
         } else {
             prepare(content).run();
         }
@@ -83,16 +79,9 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
 
     @Override
     public Runnable prepare(MessageLite message) {
-        int size = Math.addExact(message.getSerializedSize(), MessageReader.PREFIX_BYTES);
-        ByteBuf encoded = channel().alloc().ioBuffer(size).writerIndex(size);
-        try {
-            encode(message, encoded.nioBuffer());
-        } catch (Throwable e) {
-            encoded.release();
-            throw e;
-        }
+        ByteBuf encoded = encode(message);
         return () -> {
-            counts().sent(size - MessageReader.PREFIX_BYTES);
+            counts().sent(message.getSerializedSize());
             beginResponse();
             writeBatch();
             exchange.write(encoded);
@@ -151,12 +140,19 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
         exchange.write(Unpooled.wrappedBuffer(part));
     }
 
-    private static ByteBuffer encode(MessageLite message, ByteBuffer target) {
+    private ByteBuf encode(MessageLite message) {
+        int length = message.getSerializedSize();
+        int size = Math.addExact(length, MessageReader.PREFIX_BYTES);
+        ByteBuf encoded = channel().alloc().ioBuffer(size).writerIndex(size);
         try {
-            message.writeTo(CodedOutputStream.newInstance(target.put((byte) 0).putInt(message.getSerializedSize())));
-            return target;
+            message.writeTo(CodedOutputStream.newInstance(encoded.nioBuffer().put((byte) 0).putInt(length)));
+            return encoded;
         } catch (IOException e) {
+            encoded.release();
             throw new IllegalStateException("the response is longer than computed", e);
+        } catch (Throwable e) {
+            encoded.release();
+            throw e;
         }
     }
 
@@ -164,7 +160,8 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
     void sendStatus(Status status) {
         writeBatch();
         if (smallMessage != null && status.isOk()) {
-            exchange.writeSmall(GrpcHeaders.RESPONSE, smallMessage, GrpcHeaders.trailers(status));
+            counts().sent(smallMessage.getSerializedSize());
+            exchange.writeSmall(GrpcHeaders.RESPONSE, encode(smallMessage), GrpcHeaders.trailers(status));
         } else {
             exchange.write(headersSent ? GrpcHeaders.trailers(status) : GrpcHeaders.withoutMessages(status), true);
         }

@@ -83,7 +83,7 @@ class ResponseBatchTest {
 
     private void respond(int count) {
         for (int i = 0; i < count; i++) {
-            exchanges.remove().writeSmall(HEADERS, new byte[CONTENT_BYTES], TRAILERS);
+            exchanges.remove().writeSmall(HEADERS, Unpooled.wrappedBuffer(new byte[CONTENT_BYTES]), TRAILERS);
         }
     }
 
