@@ -55,7 +55,8 @@ public final class ResponseEncoder {
                 .setHeader(header)
                 .setMore(answer.more())
                 .setCount(answer.count());
-        answer.kvs().forEach(kv -> response.addKvs(keyValue(kv)));
+        KeyValue.Builder pair = KeyValue.newBuilder();
+        answer.kvs().forEach(kv -> response.addKvs(keyValue(kv, pair)));
         return response.build();
     }
 
@@ -93,8 +94,12 @@ public final class ResponseEncoder {
     }
 
     public static KeyValue keyValue(io.jangada.kv.model.KeyValue kv) {
-        return KeyValue.newBuilder()
-                .setKey(ByteStrings.of(kv.key()))
+        return keyValue(kv, KeyValue.newBuilder());
+    }
+
+    /** Sets all fields, so the pairs of a range can share one builder. */
+    private static KeyValue keyValue(io.jangada.kv.model.KeyValue kv, KeyValue.Builder pair) {
+        return pair.setKey(ByteStrings.of(kv.key()))
                 .setCreateRevision(kv.createRevision())
                 .setModRevision(kv.modRevision())
                 .setVersion(kv.version())
