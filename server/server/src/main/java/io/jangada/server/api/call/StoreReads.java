@@ -214,7 +214,7 @@ public final class StoreReads {
             neededBytes += bytes;
             if (neededBytes > chargedBytes) {
                 // Larger steps need the lock of the budget less often.
-                long more = Math.max(neededBytes - chargedBytes, chargedBytes / 64);
+                long more = Math.max(neededBytes - chargedBytes, chargedBytes / 16);
                 if (neededBytes > limitBytes() || !call.charge().tryAdd(Use.WORK, more)) {
                     throw new TooLargeException();
                 }
