@@ -5,7 +5,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Scheduler;
 import io.jangada.kv.model.Bytes;
 import java.time.Duration;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,21 +32,20 @@ public final class ValueCache {
 
     private volatile long limitBytes;
 
-    /** Returns the value of a version, and reads it from the disk if necessary. */
-    public Bytes valueOf(Row row, Function<Row, Bytes> disk) {
-        if (limitBytes == 0) {
-            return disk.apply(row);
-        }
-        Bytes value = values.getIfPresent(row);
-        if (value == null) {
-            // A read from the disk can hang, so it must not hold a lock of the cache.
-            value = disk.apply(row);
-            values.put(row, value);
-        }
-        return value;
+    /** Returns the value of a version, or null. */
+    public @Nullable Bytes get(Row row) {
+        return values.getIfPresent(row);
     }
 
-    public void remove(@Nullable Row row) { // Caffeine allocates several objects to remove a key, also an absent one.
+    /** Adds a value, unless the limit is 0. */
+    public void put(Row row, Bytes value) {
+        if (limitBytes > 0) {
+            values.put(row, value);
+        }
+    }
+
+    public void remove(@Nullable Row row) {
+        // Caffeine allocates several objects to remove a key, also an absent one.
         if (row != null && values.asMap().containsKey(row)) {
             values.invalidate(row);
         }

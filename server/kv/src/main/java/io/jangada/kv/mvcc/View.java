@@ -126,7 +126,13 @@ public final class View implements State, AutoCloseable {
 
     @Override
     public KeyValue cachedKeyValue(Row row) {
-        return row.with(row.valueBytes() == 0 ? Bytes.EMPTY : owner.values().valueOf(row, this::valueOf));
+        Bytes value = row.valueBytes() == 0 ? Bytes.EMPTY : owner.values().get(row);
+        if (value == null) {
+            // A read from the disk can hang, so it must not hold a lock of the cache.
+            value = valueOf(row);
+            owner.values().put(row, value);
+        }
+        return row.with(value);
     }
 
     /** Adds a holder. Returns false if the view has already been released. */

@@ -12,7 +12,6 @@ import io.jangada.kv.model.RangeScan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,14 +23,14 @@ final class ValueCacheTest {
             .toList();
 
     private int diskReads() {
-        AtomicInteger reads = new AtomicInteger();
+        int reads = 0;
         for (Row row : rows) {
-            cache.valueOf(row, read -> {
-                reads.incrementAndGet();
-                return Bytes.wrap(new byte[read.valueBytes()]);
-            });
+            if (cache.get(row) == null) {
+                reads++;
+                cache.put(row, Bytes.wrap(new byte[row.valueBytes()]));
+            }
         }
-        return reads.get();
+        return reads;
     }
 
     @Test
