@@ -64,12 +64,6 @@ public final class ClientPort implements AutoCloseable {
         this.calls = calls;
     }
 
-    /** Listens on all these addresses, without a console. */
-    public static ClientPort open(
-            Backend backend, ClientListeners urls, TlsSettings tlsSettings, @Nullable PeerTls peerTls) {
-        return open(backend, urls, tlsSettings, peerTls, activity -> null);
-    }
-
     /**
      * Listens on all these addresses.
      *

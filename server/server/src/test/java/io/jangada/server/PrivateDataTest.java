@@ -2,6 +2,7 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.data.RevisionBump;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
@@ -37,7 +38,7 @@ class PrivateDataTest {
         Files.writeString(temp.resolve("backup.part"), "left by a crash");
         allowAll(temp.resolve("backup.part"));
         backup.save(() -> new ByteArrayInputStream(content), false);
-        Restoration.run(backup, config());
+        Restoration.run(backup, config(), RevisionBump.NONE);
         assertPrivate(temp);
 
         JangadaServer.start(config(), new IgnoredEvents()).close();

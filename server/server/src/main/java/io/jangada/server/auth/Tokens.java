@@ -27,11 +27,6 @@ public interface Tokens {
      */
     String issue(TokenClaims claims, AuthState state);
 
-    /** Returns the content of a token, or null if it is invalid or has expired. */
-    default @Nullable TokenClaims check(String token, AuthState state) {
-        return check(token, state, Duration.ZERO);
-    }
-
     /**
      * Returns the content of a token, or null if it is invalid or had expired when its request arrived.
      *

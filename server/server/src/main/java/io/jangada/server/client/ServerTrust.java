@@ -22,11 +22,6 @@ public final class ServerTrust {
         this.context = context;
     }
 
-    /** Accepts the certificates that the authorities of Java have signed. The client has no certificate. */
-    public static ServerTrust ofJava() throws IOException {
-        return of(null, null);
-    }
-
     /**
      * Reads the certificates.
      *

@@ -57,13 +57,9 @@ final class EtcdSettings {
      * must not be both a flag and a variable.
      *
      * @param flags the values by the names of the flags, without dashes
+     * @param log receives the settings of the log before anything is logged
      * @throws ConfigException if the configuration is invalid or needs a feature that this server does not have
      */
-    static ServerConfig read(Map<String, String> flags, Map<String, String> environment) {
-        return read(flags, environment, log -> {});
-    }
-
-    /** Reads a configuration, and passes on the settings of the log before it logs anything. */
     static ServerConfig read(Map<String, String> flags, Map<String, String> environment, Consumer<LogSettings> log) {
         EtcdSettings given = new EtcdSettings();
         String flag = flags.getOrDefault(CONFIG_FILE, "");

@@ -19,11 +19,6 @@ public record ClientListeners(
     /** The default and the highest value of {@link #maxStreams}. */
     public static final int MAX_STREAMS = 20_000;
 
-    /** Returns listeners that serve all requests at these addresses. */
-    public static ClientListeners of(List<HttpUrl> clientUrls) {
-        return new ClientListeners(clientUrls, List.of(), List.of(), MAX_STREAMS, true);
-    }
-
     /** Returns the addresses by their settings, starting with the client URLs. */
     public Map<Setting, List<HttpUrl>> bySetting() {
         Map<Setting, List<HttpUrl>> urls = new LinkedHashMap<>();

@@ -4,11 +4,6 @@ import java.util.List;
 
 /** One of the first members of a cluster, as configured. It has at least one peer URL. */
 public record InitialMember(String name, List<HttpUrl> peerUrls) {
-    /** Creates a member with one peer URL. */
-    public InitialMember(String name, HttpUrl peerUrl) {
-        this(name, List.of(peerUrl));
-    }
-
     /** Returns the first peer URL. */
     public HttpUrl peerUrl() {
         return peerUrls.get(0);

@@ -49,11 +49,6 @@ public record WebOrigins(Set<String> origins) {
         return url.group(1) + (port == defaultPort ? "" : ":" + port);
     }
 
-    /** Returns whether no web page has access. */
-    public boolean isEmpty() {
-        return origins.isEmpty();
-    }
-
     /** Returns whether pages of this origin have access. */
     public boolean allows(String origin) {
         return origins.contains(ALL) || origins.contains(origin);

@@ -50,11 +50,6 @@ public final class Restoration {
      */
     public record Restored(Identity identity, BackupInfo info, List<String> ownerWarnings) {}
 
-    /** Creates the configured data folder with the revision of the backup. */
-    public static Restored run(RestoreSource backup, ServerConfig config) {
-        return run(backup, config, RevisionBump.NONE);
-    }
-
     /**
      * Creates the configured data folder.
      *

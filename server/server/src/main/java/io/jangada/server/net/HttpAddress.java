@@ -1,6 +1,5 @@
 package io.jangada.server.net;
 
-import io.jangada.server.config.ClientListeners;
 import io.netty.channel.ChannelPipeline;
 import java.net.SocketAddress;
 import java.util.function.Consumer;
@@ -22,10 +21,5 @@ public record HttpAddress(SocketAddress address, @Nullable Consumer<ChannelPipel
         HTTP,
         /** Metrics and health checks. */
         MONITORING
-    }
-
-    /** Creates an address for all requests. */
-    public HttpAddress(SocketAddress address, @Nullable Consumer<ChannelPipeline> tls) {
-        this(address, tls, Scope.ALL, ClientListeners.MAX_STREAMS);
     }
 }

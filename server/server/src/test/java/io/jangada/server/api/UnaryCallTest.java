@@ -3,6 +3,7 @@ package io.jangada.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.server.config.ClientListeners;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import io.grpc.MethodDescriptor;
@@ -179,7 +180,7 @@ class UnaryCallTest {
                 new CallRules(1 << 20, anyMethod -> {}, () -> false, GrpcErrors::statusOf, new CallCounts(() -> "")));
         server = HttpServer.start(
                 eventLoops,
-                List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
+                List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
                 exchange -> Objects.requireNonNull(services.begin(exchange)),
                 memory);
         return GrpcClients.builder("gproto+h2c://127.0.0.1:" + server.port())

@@ -105,15 +105,15 @@ class JwtTokensTest {
         Path privateKey = write("private", "PRIVATE KEY", keys.getPrivate().getEncoded());
         String token = tokens(method, publicKey, privateKey).issue(CLAIMS, AuthState.EMPTY);
         JwtTokens checking = tokens(method, publicKey, null);
-        assertThat(checking.check(token, AuthState.EMPTY)).isEqualTo(CLAIMS);
-        assertThat(checking.check(token, AuthState.EMPTY)).isEqualTo(CLAIMS);
-        assertThat(checking.check(token.replace("ey", "eY"), AuthState.EMPTY)).isNull();
+        assertThat(checking.check(token, AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
+        assertThat(checking.check(token, AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
+        assertThat(checking.check(token.replace("ey", "eY"), AuthState.EMPTY, Duration.ZERO)).isNull();
         assertThat(budget.usedBytes(Use.LASTING)).as("one checked token").isBetween(200L, 399L);
         assertThatThrownBy(() -> checking.issue(CLAIMS, AuthState.EMPTY))
                 .isInstanceOf(ServerException.class)
                 .hasMessageContaining("no priv-key");
         clock.advance(100);
-        assertThat(checking.check(token, AuthState.EMPTY)).isNull();
+        assertThat(checking.check(token, AuthState.EMPTY, Duration.ZERO)).isNull();
     }
 
     @ParameterizedTest
@@ -133,7 +133,7 @@ class JwtTokensTest {
             assertThat(JwtKeys.read(new TokenSettings.Jwt(method, null, file)).checking())
                     .isEqualTo(keys.getPublic());
             JwtTokens tokens = tokens(method, null, file);
-            assertThat(tokens.check(tokens.issue(CLAIMS, AuthState.EMPTY), AuthState.EMPTY))
+            assertThat(tokens.check(tokens.issue(CLAIMS, AuthState.EMPTY), AuthState.EMPTY, Duration.ZERO))
                     .isEqualTo(CLAIMS);
         }
     }
@@ -144,7 +144,7 @@ class JwtTokensTest {
         byte[] pkcs8 = keys.getPrivate().getEncoded();
         Path file = write("rsa", "RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, RSA_HEADER, pkcs8.length));
         JwtTokens tokens = tokens("RS256", null, file);
-        assertThat(tokens.check(tokens.issue(CLAIMS, AuthState.EMPTY), AuthState.EMPTY))
+        assertThat(tokens.check(tokens.issue(CLAIMS, AuthState.EMPTY), AuthState.EMPTY, Duration.ZERO))
                 .isEqualTo(CLAIMS);
     }
 
@@ -152,8 +152,8 @@ class JwtTokensTest {
     void aSharedSecretWorks() throws IOException {
         Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(32));
         String token = tokens("HS256", null, secret).issue(CLAIMS, AuthState.EMPTY);
-        assertThat(tokens("HS256", null, secret).check(token, AuthState.EMPTY)).isEqualTo(CLAIMS);
-        assertThat(tokens("HS512", null, secret).check(token, AuthState.EMPTY)).isNull();
+        assertThat(tokens("HS256", null, secret).check(token, AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
+        assertThat(tokens("HS512", null, secret).check(token, AuthState.EMPTY, Duration.ZERO)).isNull();
         assertThatThrownBy(() -> tokens("HS256", secret, null)).hasMessageContaining("as priv-key");
     }
 
@@ -164,9 +164,9 @@ class JwtTokensTest {
         Path publicKey = write("public", "PUBLIC KEY", keys.getPublic().getEncoded());
         JwtTokens checking = tokens("RS256", publicKey, null);
         String forged = tokens("HS256", null, publicKey).issue(CLAIMS, AuthState.EMPTY);
-        assertThat(checking.check(forged, AuthState.EMPTY)).isNull();
+        assertThat(checking.check(forged, AuthState.EMPTY, Duration.ZERO)).isNull();
         String unsigned = encode("{\"alg\":\"none\"}") + "." + encode("{\"username\":\"root\",\"revision\":7}") + ".";
-        assertThat(checking.check(unsigned, AuthState.EMPTY)).isNull();
+        assertThat(checking.check(unsigned, AuthState.EMPTY, Duration.ZERO)).isNull();
     }
 
     private static String encode(String json) {
@@ -177,7 +177,7 @@ class JwtTokensTest {
     @ValueSource(strings = {"", ".", "..", "a.b.c", "e30.e30.e30", "W10.W10.W10", "?.?.?", "eyJhbGciOnt9fQ.e30.AA"})
     void invalidTextIsNoToken(String token) throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "secret");
-        assertThat(tokens("HS256", null, secret).check(token, AuthState.EMPTY)).isNull();
+        assertThat(tokens("HS256", null, secret).check(token, AuthState.EMPTY, Duration.ZERO)).isNull();
     }
 
     @Test
@@ -206,7 +206,7 @@ class JwtTokensTest {
                 HexFormat.of().parseHex("a00a06082a8648ce3d030107"));
         Path publicKey = write("public", "PUBLIC KEY", keys.getPublic().getEncoded());
         JwtTokens tokens = tokens("ES256", publicKey, write("ec", "EC PRIVATE KEY", older));
-        assertThat(tokens.check(tokens.issue(CLAIMS, AuthState.EMPTY), AuthState.EMPTY))
+        assertThat(tokens.check(tokens.issue(CLAIMS, AuthState.EMPTY), AuthState.EMPTY, Duration.ZERO))
                 .isEqualTo(CLAIMS);
         assertThatThrownBy(() -> tokens("ES384", publicKey, null)).hasMessageContaining("EC with 256 bits");
     }
@@ -234,7 +234,7 @@ class JwtTokensTest {
         String content = content(method, "'username':'alice','revision':7,'exp':1800000100");
         other.initSign(keys.getPrivate());
         other.update(content.getBytes(StandardCharsets.US_ASCII));
-        assertThat(tokens.check(signed(content, other.sign()), AuthState.EMPTY)).isEqualTo(CLAIMS);
+        assertThat(tokens.check(signed(content, other.sign()), AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
 
         String own = tokens.issue(CLAIMS, AuthState.EMPTY);
         assertThat(own).startsWith(content + ".");
@@ -269,12 +269,12 @@ class JwtTokensTest {
     void aTokenIsValidFromNbfUntilExp() throws Exception {
         JwtTokens tokens = withShortSecret();
         String token = tokenWith("'username':'alice','revision':7.0,'nbf':1800000010,'exp':1.80000002e9");
-        assertThat(tokens.check(token, AuthState.EMPTY)).isNull();
+        assertThat(tokens.check(token, AuthState.EMPTY, Duration.ZERO)).isNull();
         clock.advance(10);
-        assertThat(tokens.check(token, AuthState.EMPTY)).isEqualTo(CLAIMS);
-        assertThat(tokens.check(token + "!", AuthState.EMPTY)).isNull();
+        assertThat(tokens.check(token, AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
+        assertThat(tokens.check(token + "!", AuthState.EMPTY, Duration.ZERO)).isNull();
         clock.advance(10);
-        assertThat(tokens.check(token, AuthState.EMPTY)).isNull();
+        assertThat(tokens.check(token, AuthState.EMPTY, Duration.ZERO)).isNull();
         assertThat(tokens.check(token, AuthState.EMPTY, Duration.ofSeconds(1))).isEqualTo(CLAIMS);
     }
 
@@ -291,7 +291,7 @@ class JwtTokensTest {
                 "'username':'alice','username':'root','revision':7"
             })
     void missingAndMalformedClaimsAreRejected(String claims) throws Exception {
-        assertThat(withShortSecret().check(tokenWith(claims), AuthState.EMPTY)).isNull();
+        assertThat(withShortSecret().check(tokenWith(claims), AuthState.EMPTY, Duration.ZERO)).isNull();
     }
 
     @Test
@@ -302,7 +302,7 @@ class JwtTokensTest {
             lost = AuthChanges.apply(lost, new AuthRequest.AddRole(role));
         }
         JwtTokens tokens = withShortSecret();
-        TokenClaims claims = requireNonNull(tokens.check(tokens.issue(TokenClaims.of("alice", lost), lost), backup));
+        TokenClaims claims = requireNonNull(tokens.check(tokens.issue(TokenClaims.of("alice", lost), lost), backup, Duration.ZERO));
         assertThat(claims.areCurrent(alice(backup))).isTrue();
         assertThat(claims.areCurrent(
                         alice(AuthChanges.apply(backup, new AuthRequest.ChangePassword("alice", "second")))))

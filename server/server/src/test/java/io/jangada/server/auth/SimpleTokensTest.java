@@ -59,11 +59,11 @@ class SimpleTokensTest {
     void everyMemberAcceptsATokenUntilItExpires() {
         String token = tokens.issue(CLAIMS, state());
         assertThat(token).matches("[A-Za-z0-9_-]+").isNotEqualTo(tokens.issue(CLAIMS, state()));
-        assertThat(ofOtherMember.check(token, state())).isEqualTo(CLAIMS);
+        assertThat(ofOtherMember.check(token, state(), Duration.ZERO)).isEqualTo(CLAIMS);
         clock.advance(149);
-        assertThat(ofOtherMember.check(token, state())).isEqualTo(CLAIMS);
+        assertThat(ofOtherMember.check(token, state(), Duration.ZERO)).isEqualTo(CLAIMS);
         clock.advance(1);
-        assertThat(tokens.check(token, state())).isNull();
+        assertThat(tokens.check(token, state(), Duration.ZERO)).isNull();
     }
 
     @Test
@@ -79,19 +79,19 @@ class SimpleTokensTest {
     void useExtendsATokenOnAllMembers() {
         String token = tokens.issue(CLAIMS, state());
         clock.advance(40);
-        assertThat(tokens.check(token, state())).isNotNull();
+        assertThat(tokens.check(token, state(), Duration.ZERO)).isNotNull();
         assertThat(tokens.extension()).isEmpty();
         for (int i = 0; i < 5; i++) {
             clock.advance(55);
-            assertThat(tokens.check(token, state())).isNotNull();
+            assertThat(tokens.check(token, state(), Duration.ZERO)).isNotNull();
             apply(tokens.extension().orElseThrow());
             assertThat(tokens.extension()).isEmpty();
             assertThat(state().tokens()).hasSize(1);
         }
         clock.advance(149);
-        assertThat(ofOtherMember.check(token, state())).isNotNull();
+        assertThat(ofOtherMember.check(token, state(), Duration.ZERO)).isNotNull();
         clock.advance(1);
-        assertThat(ofOtherMember.check(token, state())).isNull();
+        assertThat(ofOtherMember.check(token, state(), Duration.ZERO)).isNull();
     }
 
     @Test
@@ -104,7 +104,7 @@ class SimpleTokensTest {
 
         for (int expected : List.of(100_001, 1, 10)) {
             clock.advance(expected == 10 ? 0 : 60);
-            assertThat(used).allMatch(token -> tokens.check(token, state()) != null);
+            assertThat(used).allMatch(token -> tokens.check(token, state(), Duration.ZERO) != null);
             apply(tokens.extension().orElseThrow());
             assertThat(state().tokens().size()).isEqualTo(expected);
         }
@@ -116,11 +116,11 @@ class SimpleTokensTest {
         for (int i = 0; i < bytes.length; i++) {
             byte[] changed = bytes.clone();
             changed[i] ^= 1;
-            assertThat(tokens.check(Base64.getUrlEncoder().encodeToString(changed), state()))
+            assertThat(tokens.check(Base64.getUrlEncoder().encodeToString(changed), state(), Duration.ZERO))
                     .isNull();
         }
         for (String text : List.of("", "a", "?", "AAAA", "A".repeat(10_000))) {
-            assertThat(tokens.check(text, state())).isNull();
+            assertThat(tokens.check(text, state(), Duration.ZERO)).isNull();
         }
     }
 
@@ -128,9 +128,9 @@ class SimpleTokensTest {
     void disablingAuthenticationEndsAllTokens() {
         String token = tokens.issue(CLAIMS, state());
         apply(new AuthRequest.Disable());
-        assertThat(tokens.check(token, state())).isNull();
+        assertThat(tokens.check(token, state(), Duration.ZERO)).isNull();
         apply(new AuthRequest.Enable(SimpleTokens.newKey()));
-        assertThat(tokens.check(token, state())).isNull();
+        assertThat(tokens.check(token, state(), Duration.ZERO)).isNull();
     }
 
     /** Otherwise, everybody could sign tokens with the empty key. */
@@ -144,7 +144,7 @@ class SimpleTokensTest {
     void aUsedTokenIsChargedOnceUntilItIsExtended() {
         String token = tokens.issue(CLAIMS, state());
         clock.advance(60);
-        assertThat(List.of(token, token)).allMatch(same -> tokens.check(same, state()) != null);
+        assertThat(List.of(token, token)).allMatch(same -> tokens.check(same, state(), Duration.ZERO) != null);
         assertThat(budget.usedBytes(Use.LASTING)).isBetween(50L, 150L);
         assertThat(tokens.extension()).isPresent();
         assertThat(budget.usedBytes(Use.LASTING)).isZero();

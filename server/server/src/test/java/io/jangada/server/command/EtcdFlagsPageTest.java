@@ -27,7 +27,7 @@ class EtcdFlagsPageTest {
     void theTableHasEachFlagOnceWithItsResult() throws IOException {
         List<Row> rows = rows();
         assertThat(rows).extracting(Row::flag).doesNotHaveDuplicates().containsAll(EtcdFlags.names());
-        ServerConfig defaults = EtcdSettings.read(Map.of(), Map.of());
+        ServerConfig defaults = EtcdSettings.read(Map.of(), Map.of(), unused -> {});
         CommandLine command = EtcdCommand.commandLine(Map.of());
         for (Row row : rows) {
             String flag = row.flag();
@@ -43,13 +43,13 @@ class EtcdFlagsPageTest {
             assertThat(Setting.ofKey(flag)).isEmpty();
             assertThat(rule.map(EtcdFlags.Rule::reason)).as(flag).contains(row.reason());
             if (row.result().equals("no effect")) {
-                assertThat(EtcdSettings.read(Map.of(flag, "true"), Map.of())).isEqualTo(defaults);
+                assertThat(EtcdSettings.read(Map.of(flag, "true"), Map.of(), unused -> {})).isEqualTo(defaults);
             } else {
                 assertThat(row.result()).startsWith("rejected");
-                assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, "true"), Map.of()))
+                assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, "true"), Map.of(), unused -> {}))
                         .hasMessageEndingWith(row.reason());
                 for (String harmless : names(row.result())) {
-                    assertThat(EtcdSettings.read(Map.of(flag, harmless), Map.of()))
+                    assertThat(EtcdSettings.read(Map.of(flag, harmless), Map.of(), unused -> {}))
                             .isEqualTo(defaults);
                 }
             }

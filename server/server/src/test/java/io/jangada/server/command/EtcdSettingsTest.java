@@ -37,7 +37,7 @@ class EtcdSettingsTest {
 
     @Test
     void theDefaultsAreThoseOfEtcd() {
-        ServerConfig config = EtcdSettings.read(Map.of(), Map.of());
+        ServerConfig config = EtcdSettings.read(Map.of(), Map.of(), unused -> {});
         assertThat(config.name()).isEqualTo("default");
         assertThat(config.dataDir()).isEqualTo(Path.of("default.etcd"));
         assertThat(config.listenClientUrls()).extracting(HttpUrl::port).containsExactly(2379);
@@ -47,18 +47,18 @@ class EtcdSettingsTest {
     @Test
     void onlyFoldersOfEarlierReleasesKeepTheFormatOfTheirBackups() throws IOException {
         Map<String, String> flags = Map.of("data-dir", folder.toString());
-        ServerConfig first = EtcdSettings.read(flags, Map.of());
+        ServerConfig first = EtcdSettings.read(flags, Map.of(), unused -> {});
         assertThat(first.limits().backups().forEtcd()).isTrue();
         new IdentityFile(folder).write(Identity.ofFounder(first));
-        assertThat(EtcdSettings.read(flags, Map.of()).limits().backups().forEtcd())
+        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).limits().backups().forEtcd())
                 .isTrue();
-        assertThat(EtcdSettings.read(flags, Map.of("ETCD_BACKUP_FORMAT", "jangada"))
+        assertThat(EtcdSettings.read(flags, Map.of("ETCD_BACKUP_FORMAT", "jangada"), unused -> {})
                         .limits()
                         .backups()
                         .forEtcd())
                 .isFalse();
         Files.writeString(folder.resolve("MEMBER"), "format=1\nname=default\n");
-        assertThat(EtcdSettings.read(flags, Map.of()).limits().backups().forEtcd())
+        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).limits().backups().forEtcd())
                 .isFalse();
     }
 
@@ -71,12 +71,12 @@ class EtcdSettingsTest {
                         "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL", "5s",
                         "ETCD_DATA_DIR", "",
                         "JANGADA_NAME", "other",
-                        "PATH", "/bin"));
+                        "PATH", "/bin"), unused -> {});
         assertThat(config.name()).isEqualTo("n2");
         assertThat(config.dataDir()).isEqualTo(Path.of("n2.etcd"));
         assertThat(config.members())
                 .containsExactly(
-                        new InitialMember("n1", new HttpUrl("a", 1)), new InitialMember("n2", new HttpUrl("b", 2)));
+                        new InitialMember("n1", List.of(new HttpUrl("a", 1))), new InitialMember("n2", List.of(new HttpUrl("b", 2))));
         assertThat(config.history()).isEqualTo(new HistoryLimit(Duration.ofHours(8), 0));
         assertThat(config.limits().watchProgressInterval()).isEqualTo(Duration.ofSeconds(5));
     }
@@ -84,7 +84,7 @@ class EtcdSettingsTest {
     /** Etcd rejects this too, because neither of the values would be expected. */
     @Test
     void aSettingIsNotBothAFlagAndAVariable() {
-        assertThatThrownBy(() -> EtcdSettings.read(Map.of("name", "a"), Map.of("ETCD_NAME", "b")))
+        assertThatThrownBy(() -> EtcdSettings.read(Map.of("name", "a"), Map.of("ETCD_NAME", "b"), unused -> {}))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("both the flag --name and the environment variable ETCD_NAME are set. Remove one of them");
     }
@@ -99,7 +99,7 @@ class EtcdSettingsTest {
             force-new-cluster   | true            | jangada recover
             """)
     void aMissingFeatureIsReported(String flag, String value, String reason) {
-        assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, value), Map.of()))
+        assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, value), Map.of(), unused -> {}))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith("flag --" + flag + ": " + flag + " '" + value + "' cannot be used: ")
                 .hasMessageContaining(reason);
@@ -123,10 +123,10 @@ class EtcdSettingsTest {
         "unknown-to-this-version, x"
     })
     void otherValuesAreAccepted(String flag, String value) {
-        assertThat(EtcdSettings.read(Map.of(flag, value), Map.of()))
-                .isEqualTo(EtcdSettings.read(Map.of(), Map.of()))
+        assertThat(EtcdSettings.read(Map.of(flag, value), Map.of(), unused -> {}))
+                .isEqualTo(EtcdSettings.read(Map.of(), Map.of(), unused -> {}))
                 .isEqualTo(EtcdSettings.read(
-                        Map.of(), Map.of("ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), value)));
+                        Map.of(), Map.of("ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), value), unused -> {}));
     }
 
     @Test
@@ -143,7 +143,7 @@ class EtcdSettingsTest {
                 .containsExactly("stderr", "a.log");
         assertThatThrownBy(() -> log(Map.of("log-level", "loud")))
                 .hasMessageContainingAll("flag --log-level", "debug, info, warn or error");
-        assertThat(EtcdSettings.read(Map.of("warning-unary-request-duration", "2s"), Map.of())
+        assertThat(EtcdSettings.read(Map.of("warning-unary-request-duration", "2s"), Map.of(), unused -> {})
                         .limits()
                         .slowRequest())
                 .hasSeconds(2);
@@ -167,10 +167,10 @@ class EtcdSettingsTest {
                   client-cert-auth: false
                 """);
         ServerConfig config = EtcdSettings.read(
-                Map.of("config-file", file.toString(), "name", "from-flag"), Map.of("ETCD_NAME", "from-environment"));
+                Map.of("config-file", file.toString(), "name", "from-flag"), Map.of("ETCD_NAME", "from-environment"), unused -> {});
         assertThat(config.name()).isEqualTo("from-file");
         assertThat(config.listenClientUrls()).extracting(HttpUrl::port).containsExactly(3001, 3002);
-        assertThat(EtcdSettings.read(Map.of(), Map.of("ETCD_CONFIG_FILE", file.toString())))
+        assertThat(EtcdSettings.read(Map.of(), Map.of("ETCD_CONFIG_FILE", file.toString()), unused -> {}))
                 .isEqualTo(config);
     }
 
@@ -183,7 +183,7 @@ class EtcdSettingsTest {
             """)
     void anErrorInAFileHasItsLine(String content, String reason) throws IOException {
         Path file = file("# a comment\n" + content + "\n");
-        assertThatThrownBy(() -> EtcdSettings.read(Map.of("config-file", file.toString()), Map.of()))
+        assertThatThrownBy(() -> EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), unused -> {}))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith(file + ":2: " + reason);
     }
@@ -198,7 +198,7 @@ class EtcdSettingsTest {
                   trusted-ca-file: ca.crt
                   client-cert-auth: true
                 """);
-        PeerTlsSettings tls = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of())
+        PeerTlsSettings tls = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), unused -> {})
                 .security()
                 .peers();
         assertThat(tls)
@@ -210,7 +210,7 @@ class EtcdSettingsTest {
                                         "peer-cert-file", "n1.crt",
                                         "peer-key-file", "n1.key",
                                         "peer-client-cert-auth", "true"),
-                                Map.of("ETCD_PEER_TRUSTED_CA_FILE", "ca.crt"))
+                                Map.of("ETCD_PEER_TRUSTED_CA_FILE", "ca.crt"), unused -> {})
                         .security()
                         .peers());
     }
@@ -232,7 +232,7 @@ class EtcdSettingsTest {
                 peer-transport-security: {skip-client-san-verification: true}
                 cipher-suites: [TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305]
                 """);
-        ServerConfig config = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of());
+        ServerConfig config = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), unused -> {});
         assertThat(config.limits().watchProgressInterval()).hasSeconds(5);
         assertThat(config.storage().catchUpEntries()).isEqualTo(7);
         assertThat(config.members()).extracting(InitialMember::name).containsExactly("n1");
@@ -247,11 +247,11 @@ class EtcdSettingsTest {
                 Map.of("data-dir", folder.toString(), "initial-cluster", "other=http://127.0.0.1:1"),
                 Map.of("data-dir", folder.toString(), "initial-cluster-state", "old"));
         for (Map<String, String> flags : cases) {
-            assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of())).isInstanceOf(ConfigException.class);
+            assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of(), unused -> {})).isInstanceOf(ConfigException.class);
         }
         Files.createFile(folder.resolve(ServerConfig.IDENTITY_FILE));
         for (Map<String, String> flags : cases) {
-            assertThat(EtcdSettings.read(flags, Map.of()).members()).hasSize(1);
+            assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).members()).hasSize(1);
         }
     }
 

@@ -125,7 +125,7 @@ class EtcdValuesTest {
     @Test
     void anEmptyFlagDoesNotHideTheFileOfTheVariable() throws IOException {
         Files.writeString(file, "name: a");
-        ServerConfig config = EtcdSettings.read(Map.of("config-file", ""), Map.of("ETCD_CONFIG_FILE", file.toString()));
+        ServerConfig config = EtcdSettings.read(Map.of("config-file", ""), Map.of("ETCD_CONFIG_FILE", file.toString()), unused -> {});
         assertThat(config.name()).isEqualTo("a");
     }
 

@@ -88,7 +88,7 @@ class StartErrorTest {
                 prefix + "trusted-ca-file",
                 wrong);
 
-        assertThatThrownBy(() -> JangadaServer.start(EtcdSettings.read(flags, Map.of()), new IgnoredEvents()))
+        assertThatThrownBy(() -> JangadaServer.start(EtcdSettings.read(flags, Map.of(), unused -> {}), new IgnoredEvents()))
                 .hasMessageContaining("contains no");
         assertThat(folder.resolve("data")).doesNotExist();
     }

@@ -149,7 +149,7 @@ class YamlFormsTest {
     }
 
     private ServerConfig etcd(String content) {
-        return EtcdSettings.read(Map.of("config-file", write(content).toString()), Map.of());
+        return EtcdSettings.read(Map.of("config-file", write(content).toString()), Map.of(), unused -> {});
     }
 
     private Path write(String content) {

@@ -137,7 +137,7 @@ class EtcdBackupTest {
             byte[] damaged = Arrays.copyOf(intact, round % 2 == 0 ? at : intact.length);
             damaged[Math.min(at, damaged.length - 1)] ^= (byte) (round % 2);
             Files.write(etcd, damaged);
-            assertThatThrownBy(() -> Restoration.run(new BackupFile(etcd), config("new/data")))
+            assertThatThrownBy(() -> Restoration.run(new BackupFile(etcd), config("new/data"), RevisionBump.NONE))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("the etcd file " + etcd + " is damaged at offset");
             assertThatThrownBy(() ->

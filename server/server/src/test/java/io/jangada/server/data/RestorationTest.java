@@ -89,7 +89,7 @@ class RestorationTest {
                 .doesNotContainAnyElementsOf(anew.initial().voters());
         assertThat(first.token()).isEqualTo("t");
         Identity other = Restoration.run(
-                        new BackupFile(file), config("n1", "another", folder.resolve("other"), MEMBERS))
+                        new BackupFile(file), config("n1", "another", folder.resolve("other"), MEMBERS), RevisionBump.NONE)
                 .identity();
         assertThat(other.cluster()).isNotEqualTo(first.cluster());
     }
@@ -200,7 +200,7 @@ class RestorationTest {
     }
 
     private Restoration.Restored restore(String name, String token) {
-        return Restoration.run(new BackupFile(file), config(name, token, folder.resolve(name), MEMBERS));
+        return Restoration.run(new BackupFile(file), config(name, token, folder.resolve(name), MEMBERS), RevisionBump.NONE);
     }
 
     private static ServerConfig config(String name, String token, Path data, String members) {

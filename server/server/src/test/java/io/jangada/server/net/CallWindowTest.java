@@ -2,6 +2,7 @@ package io.jangada.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.config.ClientListeners;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.rpc.KVGrpc;
@@ -46,7 +47,7 @@ class CallWindowTest {
     private final GrpcServices services = services();
     private final HttpServer server = HttpServer.start(
             eventLoops,
-            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
+            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
             this::route,
             new ClientBudget(256 << 20));
 

@@ -2,6 +2,7 @@ package io.jangada.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.config.ClientListeners;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -24,7 +25,7 @@ class ConnectionLimitTest {
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final HttpServer server = HttpServer.start(
             eventLoops,
-            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
+            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
             exchange -> {
                 exchange.respond(Response.json(200, "{}"));
                 return Exchange.Listener.NONE;

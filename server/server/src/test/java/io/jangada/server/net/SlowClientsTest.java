@@ -2,6 +2,7 @@ package io.jangada.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.config.ClientListeners;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -55,7 +56,7 @@ class SlowClientsTest {
                 eventLoops,
                 List.of(new HttpAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        tls ? SlowClientsTest::addTls : null)),
+                        tls ? SlowClientsTest::addTls : null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
                 SlowClientsTest::route,
                 budget);
         return connectTo(server);

@@ -2,6 +2,7 @@ package io.jangada.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.config.ClientListeners;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -34,7 +35,7 @@ class SlowReadersTest {
     private final Socket socket = new Socket();
     private final HttpServer server = HttpServer.start(
             eventLoops,
-            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
+            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
             this::answer,
             budget);
 

@@ -2,6 +2,7 @@ package io.jangada.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.config.ClientListeners;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -32,7 +33,7 @@ class UnreadAnswersTest {
     private long mostPendingBytes;
     private final HttpServer server = HttpServer.start(
             eventLoops,
-            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
+            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
             this::answer,
             new ClientBudget(256 << 20));
 
