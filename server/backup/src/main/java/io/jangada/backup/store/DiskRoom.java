@@ -31,13 +31,8 @@ public record DiskRoom(Path folder, long keptBytes) {
     /** Returns a stream that fails if no room is left. Closing it does not close the file. */
     public OutputStream limit(FileChannel file) {
         OutputStream out = Channels.newOutputStream(file);
-        return new OutputStream() {
+        return new ArrayOutput() {
             private long unchecked = CHECK_BYTES;
-
-            @Override
-            public void write(int value) throws IOException {
-                write(new byte[] {(byte) value}, 0, 1);
-            }
 
             @Override
             public void write(byte[] bytes, int from, int length) throws IOException {

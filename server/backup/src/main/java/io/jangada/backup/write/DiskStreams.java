@@ -1,5 +1,7 @@
 package io.jangada.backup.write;
 
+import io.jangada.backup.store.ArrayInput;
+import io.jangada.backup.store.ArrayOutput;
 import io.jangada.storage.disk.DiskFile;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -16,14 +18,8 @@ final class DiskStreams {
 
     static InputStream reading(DiskFile file) {
         return new BufferedInputStream(
-                new InputStream() {
+                new ArrayInput() {
                     private long position;
-
-                    @Override
-                    public int read() throws IOException {
-                        byte[] one = new byte[1];
-                        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-                    }
 
                     @Override
                     public int read(byte[] target, int from, int length) throws IOException {
@@ -42,13 +38,8 @@ final class DiskStreams {
 
     static OutputStream writing(DiskFile file, long start) {
         return new BufferedOutputStream(
-                new OutputStream() {
+                new ArrayOutput() {
                     private long position = start;
-
-                    @Override
-                    public void write(int value) throws IOException {
-                        write(new byte[] {(byte) value}, 0, 1);
-                    }
 
                     @Override
                     public void write(byte[] bytes, int from, int length) throws IOException {

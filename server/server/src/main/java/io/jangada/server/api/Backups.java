@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import io.jangada.backup.store.ArrayOutput;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -27,7 +28,6 @@ import io.jangada.server.net.ServerException;
 import io.jangada.server.rpc.IncomingCall;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -173,7 +173,7 @@ final class Backups {
      * Collects the written bytes into messages and waits until the client has read the previous message. One thread
      * writes, and the event loop of the call sends.
      */
-    private final class BlobStream extends OutputStream {
+    private final class BlobStream extends ArrayOutput {
         private final ServerCallStreamObserver<SnapshotResponse> observer;
         private final EventLoop eventLoop;
         private final Charge work;
@@ -216,11 +216,6 @@ final class Backups {
                     observer.onError(new StatusRuntimeException(error));
                 }
             });
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            write(new byte[] {(byte) value}, 0, 1);
         }
 
         @Override

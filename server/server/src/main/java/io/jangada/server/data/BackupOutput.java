@@ -1,11 +1,11 @@
 package io.jangada.server.data;
 
+import io.jangada.backup.store.ArrayOutput;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 
 /** The standard output as the target of a backup. Unlike {@code System.out}, it throws if a write fails. */
-final class BackupOutput extends OutputStream {
+final class BackupOutput extends ArrayOutput {
     private final PrintStream out;
     private long bytes;
 
@@ -16,11 +16,6 @@ final class BackupOutput extends OutputStream {
     /** Returns the number of bytes written. */
     long bytes() {
         return bytes;
-    }
-
-    @Override
-    public void write(int value) throws IOException {
-        write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override

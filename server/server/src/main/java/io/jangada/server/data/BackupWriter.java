@@ -1,5 +1,6 @@
 package io.jangada.server.data;
 
+import io.jangada.backup.store.ArrayOutput;
 import io.jangada.api.StateSnapshot;
 import io.jangada.storage.Fingerprint;
 import java.io.IOException;
@@ -43,12 +44,7 @@ public final class BackupWriter {
     }
 
     private OutputStream contentStream() {
-        return new OutputStream() {
-            @Override
-            public void write(int value) throws IOException {
-                write(new byte[] {(byte) value}, 0, 1);
-            }
-
+        return new ArrayOutput() {
             @Override
             public void write(byte[] bytes, int from, int length) throws IOException {
                 append(bytes, from, length);

@@ -1,5 +1,6 @@
 package io.jangada.server.data;
 
+import io.jangada.backup.store.ArrayOutput;
 import io.jangada.api.ClusterId;
 import io.jangada.api.internal.FolderLock;
 import io.jangada.core.model.NodeId;
@@ -80,12 +81,7 @@ final class EtcdBackup {
         long bytes;
 
         OutputStream of(OutputStream target) {
-            return new OutputStream() {
-                @Override
-                public void write(int value) throws IOException {
-                    write(new byte[] {(byte) value}, 0, 1);
-                }
-
+            return new ArrayOutput() {
                 @Override
                 public void write(byte[] source, int from, int length) throws IOException {
                     fingerprint.update(ByteBuffer.wrap(source, from, length));

@@ -1,5 +1,6 @@
 package io.jangada.server.data;
 
+import io.jangada.backup.store.ArrayOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -36,17 +37,12 @@ public record RevisionBump(long amount) {
         return isNone() ? state : out -> state.writeTo(new HeaderChange(out));
     }
 
-    private final class HeaderChange extends OutputStream {
+    private final class HeaderChange extends ArrayOutput {
         private final OutputStream target;
         private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
 
         HeaderChange(OutputStream target) {
             this.target = target;
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            write(new byte[] {(byte) value}, 0, 1);
         }
 
         @Override
