@@ -7,6 +7,7 @@ import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.TxnRequest;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -98,9 +99,6 @@ final class ChangedKeys {
         if (!delete.rangeEnd().isEmpty()) {
             return delete.rangeEnd();
         }
-        byte[] key = delete.key().array();
-        byte[] next = new byte[key.length + 1];
-        System.arraycopy(key, 0, next, 0, key.length);
-        return Bytes.wrap(next);
+        return Bytes.wrap(Arrays.copyOf(delete.key().array(), delete.key().length() + 1));
     }
 }

@@ -137,15 +137,7 @@ public final class View implements State, AutoCloseable {
 
     /** Adds a holder. Returns false if the view has already been released. */
     boolean hold() {
-        while (true) {
-            int now = holders.get();
-            if (now == 0) {
-                return false;
-            }
-            if (holders.compareAndSet(now, now + 1)) {
-                return true;
-            }
-        }
+        return holders.updateAndGet(now -> now == 0 ? 0 : now + 1) > 0;
     }
 
     @Override

@@ -27,9 +27,6 @@ public record Caller(
         @Nullable SSLSession session,
         @Nullable SocketAddress remote,
         OptionalLong arrivalNanos) {
-    /** A client without credentials. */
-    public static final Caller UNKNOWN = new Caller(false, null, null, null);
-
     /** The server itself. */
     public static final Caller SERVER = new Caller(true, null, null, null);
 

@@ -6,8 +6,8 @@ import io.jangada.server.net.Http2Exchange;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -71,21 +71,15 @@ final class GrpcHeaders {
         if (text.length() > MAX_MESSAGE_CHARS) {
             text = text.substring(0, MAX_MESSAGE_CHARS) + "...";
         }
-        ByteArrayOutputStream escaped = new ByteArrayOutputStream(text.length() + 16);
+        StringBuilder escaped = new StringBuilder();
         for (byte character : SafeText.escape(text).getBytes(StandardCharsets.UTF_8)) {
             if (character >= ' ' && character <= '~' && character != '%') {
-                escaped.write(character);
+                escaped.append((char) character);
             } else {
-                escaped.write('%');
-                escaped.write(hex(character >> 4));
-                escaped.write(hex(character));
+                escaped.append('%').append(HexFormat.of().withUpperCase().toHexDigits(character));
             }
         }
-        return new AsciiString(escaped.toByteArray(), false);
-    }
-
-    private static int hex(int digit) {
-        return "0123456789ABCDEF".charAt(digit & 0xf);
+        return new AsciiString(escaped);
     }
 
     /** Returns whether this is a call whose messages are encoded with Protocol Buffers, which is the default. */
