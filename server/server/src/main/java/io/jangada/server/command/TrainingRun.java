@@ -20,7 +20,7 @@ import java.util.Map;
 import picocli.CommandLine;
 
 /**
- * Runs a server that serves a few requests and stops, so that the JVM loads the classes of a server.
+ * Runs a server that serves a few requests, takes a snapshot and stops, so that the JVM loads the classes of a server.
  *
  * <p>With the option {@code -XX:ArchiveClassesAtExit}, the JVM stores them in an archive, from which other servers load
  * them in half the time.
@@ -37,6 +37,7 @@ public final class TrainingRun {
         line.parseArgs(
                 "--data-dir",
                 Path.of(args[0]).toString(),
+                "--snapshot-bytes=1024",
                 "--listen-client-urls",
                 FREE_PORT,
                 "--listen-peer-urls",
