@@ -22,7 +22,12 @@ class ClientPortTest {
             List<Socket> clients = new ArrayList<>();
             try (ClientPort port = ClientPort.openUnavailable(
                     ServerError.REPAIRING,
-                    new ClientListeners(List.of(new HttpUrl("127.0.0.1", 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true),
+                    new ClientListeners(
+                            List.of(new HttpUrl("127.0.0.1", 0)),
+                            List.of(),
+                            List.of(),
+                            ClientListeners.MAX_STREAMS,
+                            true),
                     TlsSettings.NONE)) {
                 for (int client = 0; client < 4; client++) {
                     clients.add(new Socket(InetAddress.getLoopbackAddress(), port.number()));

@@ -2,13 +2,13 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.data.RevisionBump;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.Restoration;
+import io.jangada.server.data.RevisionBump;
 import io.jangada.server.data.SampleBackup;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

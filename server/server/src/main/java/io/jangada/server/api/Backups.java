@@ -1,10 +1,10 @@
 package io.jangada.server.api;
 
-import io.jangada.backup.store.ArrayOutput;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.jangada.backup.store.ArrayOutput;
 import io.jangada.etcd.rpc.SnapshotResponse;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;

@@ -1,7 +1,7 @@
 package io.jangada.server.data;
 
-import io.jangada.backup.store.ArrayOutput;
 import io.jangada.api.StateSnapshot;
+import io.jangada.backup.store.ArrayOutput;
 import io.jangada.storage.Fingerprint;
 import java.io.IOException;
 import java.io.OutputStream;

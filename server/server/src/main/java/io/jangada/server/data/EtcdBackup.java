@@ -1,8 +1,8 @@
 package io.jangada.server.data;
 
-import io.jangada.backup.store.ArrayOutput;
 import io.jangada.api.ClusterId;
 import io.jangada.api.internal.FolderLock;
+import io.jangada.backup.store.ArrayOutput;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.StateSummary;
 import io.jangada.server.etcdfile.EtcdImport;

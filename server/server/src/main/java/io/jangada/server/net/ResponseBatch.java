@@ -36,8 +36,7 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     /** The previous headers and trailers, if their encoded form is still valid. */
     private @Nullable Encoded reusable;
 
-    private record Encoded(
-            Http2Headers headers, Http2Headers trailers, ByteBuf headerBlock, ByteBuf trailerBlock) {}
+    private record Encoded(Http2Headers headers, Http2Headers trailers, ByteBuf headerBlock, ByteBuf trailerBlock) {}
 
     ResponseBatch(Http2HeadersEncoder encoder) {
         this.encoder = encoder;
@@ -60,7 +59,8 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
         if (encoded == null || encoded.headers() != headers || encoded.trailers() != trailers) {
             encoded = new Encoded(headers, trailers, encode(stream, headers), encode(stream, trailers));
             // A header of one byte refers to the table. Others can change it.
-            int bytes = encoded.headerBlock().readableBytes() + encoded.trailerBlock().readableBytes();
+            int bytes = encoded.headerBlock().readableBytes()
+                    + encoded.trailerBlock().readableBytes();
             reusable = bytes == headers.size() + trailers.size() ? encoded : null;
         }
         frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, encoded.headerBlock());

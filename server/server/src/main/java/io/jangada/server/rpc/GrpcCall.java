@@ -145,7 +145,8 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
         int size = Math.addExact(length, MessageReader.PREFIX_BYTES);
         ByteBuf encoded = channel().alloc().ioBuffer(size).writerIndex(size);
         try {
-            message.writeTo(CodedOutputStream.newInstance(encoded.nioBuffer().put((byte) 0).putInt(length)));
+            message.writeTo(CodedOutputStream.newInstance(
+                    encoded.nioBuffer().put((byte) 0).putInt(length)));
             return encoded;
         } catch (IOException e) {
             encoded.release();

@@ -54,7 +54,8 @@ class ReportMemoryTest {
                 ConfigReader.read(null, new Settings(), Map.of()).security();
         return ClientPort.open(
                 backend,
-                new ClientListeners(List.of(new HttpUrl("127.0.0.1", 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true),
+                new ClientListeners(
+                        List.of(new HttpUrl("127.0.0.1", 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true),
                 TlsSettings.NONE,
                 null,
                 activity -> new WebConsole(backend, activity, security, null));

@@ -114,7 +114,12 @@ public final class TestPort implements AutoCloseable {
                 2,
                 null);
         port = ClientPort.open(
-                backend, new ClientListeners(List.of(new HttpUrl("127.0.0.1", 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true), TlsSettings.NONE, null, activity -> null);
+                backend,
+                new ClientListeners(
+                        List.of(new HttpUrl("127.0.0.1", 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true),
+                TlsSettings.NONE,
+                null,
+                activity -> null);
     }
 
     /** Returns two members in a group with this identity; 0 stands for a group that may have older members. */

@@ -3,7 +3,6 @@ package io.jangada.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.server.config.ClientListeners;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import io.grpc.MethodDescriptor;
@@ -16,6 +15,7 @@ import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.config.BackupSettings;
+import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.measure.CallCounts;
@@ -180,7 +180,11 @@ class UnaryCallTest {
                 new CallRules(1 << 20, anyMethod -> {}, () -> false, GrpcErrors::statusOf, new CallCounts(() -> "")));
         server = HttpServer.start(
                 eventLoops,
-                List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
+                List.of(new HttpAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        null,
+                        HttpAddress.Scope.ALL,
+                        ClientListeners.MAX_STREAMS)),
                 exchange -> Objects.requireNonNull(services.begin(exchange)),
                 memory);
         return GrpcClients.builder("gproto+h2c://127.0.0.1:" + server.port())

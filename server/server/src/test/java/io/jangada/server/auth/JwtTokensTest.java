@@ -107,7 +107,8 @@ class JwtTokensTest {
         JwtTokens checking = tokens(method, publicKey, null);
         assertThat(checking.check(token, AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
         assertThat(checking.check(token, AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
-        assertThat(checking.check(token.replace("ey", "eY"), AuthState.EMPTY, Duration.ZERO)).isNull();
+        assertThat(checking.check(token.replace("ey", "eY"), AuthState.EMPTY, Duration.ZERO))
+                .isNull();
         assertThat(budget.usedBytes(Use.LASTING)).as("one checked token").isBetween(200L, 399L);
         assertThatThrownBy(() -> checking.issue(CLAIMS, AuthState.EMPTY))
                 .isInstanceOf(ServerException.class)
@@ -152,8 +153,10 @@ class JwtTokensTest {
     void aSharedSecretWorks() throws IOException {
         Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(32));
         String token = tokens("HS256", null, secret).issue(CLAIMS, AuthState.EMPTY);
-        assertThat(tokens("HS256", null, secret).check(token, AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
-        assertThat(tokens("HS512", null, secret).check(token, AuthState.EMPTY, Duration.ZERO)).isNull();
+        assertThat(tokens("HS256", null, secret).check(token, AuthState.EMPTY, Duration.ZERO))
+                .isEqualTo(CLAIMS);
+        assertThat(tokens("HS512", null, secret).check(token, AuthState.EMPTY, Duration.ZERO))
+                .isNull();
         assertThatThrownBy(() -> tokens("HS256", secret, null)).hasMessageContaining("as priv-key");
     }
 
@@ -177,7 +180,8 @@ class JwtTokensTest {
     @ValueSource(strings = {"", ".", "..", "a.b.c", "e30.e30.e30", "W10.W10.W10", "?.?.?", "eyJhbGciOnt9fQ.e30.AA"})
     void invalidTextIsNoToken(String token) throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "secret");
-        assertThat(tokens("HS256", null, secret).check(token, AuthState.EMPTY, Duration.ZERO)).isNull();
+        assertThat(tokens("HS256", null, secret).check(token, AuthState.EMPTY, Duration.ZERO))
+                .isNull();
     }
 
     @Test
@@ -234,7 +238,8 @@ class JwtTokensTest {
         String content = content(method, "'username':'alice','revision':7,'exp':1800000100");
         other.initSign(keys.getPrivate());
         other.update(content.getBytes(StandardCharsets.US_ASCII));
-        assertThat(tokens.check(signed(content, other.sign()), AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
+        assertThat(tokens.check(signed(content, other.sign()), AuthState.EMPTY, Duration.ZERO))
+                .isEqualTo(CLAIMS);
 
         String own = tokens.issue(CLAIMS, AuthState.EMPTY);
         assertThat(own).startsWith(content + ".");
@@ -291,7 +296,8 @@ class JwtTokensTest {
                 "'username':'alice','username':'root','revision':7"
             })
     void missingAndMalformedClaimsAreRejected(String claims) throws Exception {
-        assertThat(withShortSecret().check(tokenWith(claims), AuthState.EMPTY, Duration.ZERO)).isNull();
+        assertThat(withShortSecret().check(tokenWith(claims), AuthState.EMPTY, Duration.ZERO))
+                .isNull();
     }
 
     @Test
@@ -302,7 +308,8 @@ class JwtTokensTest {
             lost = AuthChanges.apply(lost, new AuthRequest.AddRole(role));
         }
         JwtTokens tokens = withShortSecret();
-        TokenClaims claims = requireNonNull(tokens.check(tokens.issue(TokenClaims.of("alice", lost), lost), backup, Duration.ZERO));
+        TokenClaims claims =
+                requireNonNull(tokens.check(tokens.issue(TokenClaims.of("alice", lost), lost), backup, Duration.ZERO));
         assertThat(claims.areCurrent(alice(backup))).isTrue();
         assertThat(claims.areCurrent(
                         alice(AuthChanges.apply(backup, new AuthRequest.ChangePassword("alice", "second")))))

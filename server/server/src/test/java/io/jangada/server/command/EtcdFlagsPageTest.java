@@ -43,7 +43,8 @@ class EtcdFlagsPageTest {
             assertThat(Setting.ofKey(flag)).isEmpty();
             assertThat(rule.map(EtcdFlags.Rule::reason)).as(flag).contains(row.reason());
             if (row.result().equals("no effect")) {
-                assertThat(EtcdSettings.read(Map.of(flag, "true"), Map.of(), unused -> {})).isEqualTo(defaults);
+                assertThat(EtcdSettings.read(Map.of(flag, "true"), Map.of(), unused -> {}))
+                        .isEqualTo(defaults);
             } else {
                 assertThat(row.result()).startsWith("rejected");
                 assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, "true"), Map.of(), unused -> {}))

@@ -50,7 +50,10 @@ class EtcdSettingsTest {
         ServerConfig first = EtcdSettings.read(flags, Map.of(), unused -> {});
         assertThat(first.limits().backups().forEtcd()).isTrue();
         new IdentityFile(folder).write(Identity.ofFounder(first));
-        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).limits().backups().forEtcd())
+        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {})
+                        .limits()
+                        .backups()
+                        .forEtcd())
                 .isTrue();
         assertThat(EtcdSettings.read(flags, Map.of("ETCD_BACKUP_FORMAT", "jangada"), unused -> {})
                         .limits()
@@ -58,7 +61,10 @@ class EtcdSettingsTest {
                         .forEtcd())
                 .isFalse();
         Files.writeString(folder.resolve("MEMBER"), "format=1\nname=default\n");
-        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).limits().backups().forEtcd())
+        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {})
+                        .limits()
+                        .backups()
+                        .forEtcd())
                 .isFalse();
     }
 
@@ -71,12 +77,14 @@ class EtcdSettingsTest {
                         "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL", "5s",
                         "ETCD_DATA_DIR", "",
                         "JANGADA_NAME", "other",
-                        "PATH", "/bin"), unused -> {});
+                        "PATH", "/bin"),
+                unused -> {});
         assertThat(config.name()).isEqualTo("n2");
         assertThat(config.dataDir()).isEqualTo(Path.of("n2.etcd"));
         assertThat(config.members())
                 .containsExactly(
-                        new InitialMember("n1", List.of(new HttpUrl("a", 1))), new InitialMember("n2", List.of(new HttpUrl("b", 2))));
+                        new InitialMember("n1", List.of(new HttpUrl("a", 1))),
+                        new InitialMember("n2", List.of(new HttpUrl("b", 2))));
         assertThat(config.history()).isEqualTo(new HistoryLimit(Duration.ofHours(8), 0));
         assertThat(config.limits().watchProgressInterval()).isEqualTo(Duration.ofSeconds(5));
     }
@@ -126,7 +134,9 @@ class EtcdSettingsTest {
         assertThat(EtcdSettings.read(Map.of(flag, value), Map.of(), unused -> {}))
                 .isEqualTo(EtcdSettings.read(Map.of(), Map.of(), unused -> {}))
                 .isEqualTo(EtcdSettings.read(
-                        Map.of(), Map.of("ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), value), unused -> {}));
+                        Map.of(),
+                        Map.of("ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), value),
+                        unused -> {}));
     }
 
     @Test
@@ -167,7 +177,9 @@ class EtcdSettingsTest {
                   client-cert-auth: false
                 """);
         ServerConfig config = EtcdSettings.read(
-                Map.of("config-file", file.toString(), "name", "from-flag"), Map.of("ETCD_NAME", "from-environment"), unused -> {});
+                Map.of("config-file", file.toString(), "name", "from-flag"),
+                Map.of("ETCD_NAME", "from-environment"),
+                unused -> {});
         assertThat(config.name()).isEqualTo("from-file");
         assertThat(config.listenClientUrls()).extracting(HttpUrl::port).containsExactly(3001, 3002);
         assertThat(EtcdSettings.read(Map.of(), Map.of("ETCD_CONFIG_FILE", file.toString()), unused -> {}))
@@ -210,7 +222,8 @@ class EtcdSettingsTest {
                                         "peer-cert-file", "n1.crt",
                                         "peer-key-file", "n1.key",
                                         "peer-client-cert-auth", "true"),
-                                Map.of("ETCD_PEER_TRUSTED_CA_FILE", "ca.crt"), unused -> {})
+                                Map.of("ETCD_PEER_TRUSTED_CA_FILE", "ca.crt"),
+                                unused -> {})
                         .security()
                         .peers());
     }
@@ -247,11 +260,13 @@ class EtcdSettingsTest {
                 Map.of("data-dir", folder.toString(), "initial-cluster", "other=http://127.0.0.1:1"),
                 Map.of("data-dir", folder.toString(), "initial-cluster-state", "old"));
         for (Map<String, String> flags : cases) {
-            assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of(), unused -> {})).isInstanceOf(ConfigException.class);
+            assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of(), unused -> {}))
+                    .isInstanceOf(ConfigException.class);
         }
         Files.createFile(folder.resolve(ServerConfig.IDENTITY_FILE));
         for (Map<String, String> flags : cases) {
-            assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).members()).hasSize(1);
+            assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).members())
+                    .hasSize(1);
         }
     }
 

@@ -125,7 +125,8 @@ class EtcdValuesTest {
     @Test
     void anEmptyFlagDoesNotHideTheFileOfTheVariable() throws IOException {
         Files.writeString(file, "name: a");
-        ServerConfig config = EtcdSettings.read(Map.of("config-file", ""), Map.of("ETCD_CONFIG_FILE", file.toString()), unused -> {});
+        ServerConfig config =
+                EtcdSettings.read(Map.of("config-file", ""), Map.of("ETCD_CONFIG_FILE", file.toString()), unused -> {});
         assertThat(config.name()).isEqualTo("a");
     }
 

@@ -3,7 +3,6 @@ package io.jangada.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -11,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,8 @@ class ConfigReaderTest {
         assertThat(config.name()).isEqualTo("default");
         assertThat(config.dataDir()).isEqualTo(Path.of("default.jangada"));
         assertThat(config.listenClientUrls()).containsExactly(new HttpUrl("127.0.0.1", 2379));
-        assertThat(config.members()).containsExactly(new InitialMember("default", List.of(new HttpUrl("127.0.0.1", 2380))));
+        assertThat(config.members())
+                .containsExactly(new InitialMember("default", List.of(new HttpUrl("127.0.0.1", 2380))));
         assertThat(config.advertiseClientUrls()).containsExactly(new HttpUrl("127.0.0.1", 2379));
         assertThat(config.advertisePeerUrl()).isEqualTo(new HttpUrl("127.0.0.1", 2380));
         assertThat(config.joins()).isFalse();

@@ -89,7 +89,9 @@ class RestorationTest {
                 .doesNotContainAnyElementsOf(anew.initial().voters());
         assertThat(first.token()).isEqualTo("t");
         Identity other = Restoration.run(
-                        new BackupFile(file), config("n1", "another", folder.resolve("other"), MEMBERS), RevisionBump.NONE)
+                        new BackupFile(file),
+                        config("n1", "another", folder.resolve("other"), MEMBERS),
+                        RevisionBump.NONE)
                 .identity();
         assertThat(other.cluster()).isNotEqualTo(first.cluster());
     }
@@ -200,7 +202,8 @@ class RestorationTest {
     }
 
     private Restoration.Restored restore(String name, String token) {
-        return Restoration.run(new BackupFile(file), config(name, token, folder.resolve(name), MEMBERS), RevisionBump.NONE);
+        return Restoration.run(
+                new BackupFile(file), config(name, token, folder.resolve(name), MEMBERS), RevisionBump.NONE);
     }
 
     private static ServerConfig config(String name, String token, Path data, String members) {

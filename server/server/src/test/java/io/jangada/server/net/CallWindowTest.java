@@ -2,7 +2,6 @@ package io.jangada.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.config.ClientListeners;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.rpc.KVGrpc;
@@ -11,6 +10,7 @@ import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
+import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.measure.CallCounts;
 import io.jangada.server.rpc.CallRules;
@@ -47,7 +47,11 @@ class CallWindowTest {
     private final GrpcServices services = services();
     private final HttpServer server = HttpServer.start(
             eventLoops,
-            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
+            List.of(new HttpAddress(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    null,
+                    HttpAddress.Scope.ALL,
+                    ClientListeners.MAX_STREAMS)),
             this::route,
             new ClientBudget(256 << 20));
 

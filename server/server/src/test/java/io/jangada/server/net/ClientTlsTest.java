@@ -92,7 +92,12 @@ class ClientTlsTest {
         TlsFiles server = write("server", authority.issue(own));
         return ClientPort.open(
                 member.backend(),
-                new ClientListeners(List.of(new HttpUrl(true, "127.0.0.1", 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true),
+                new ClientListeners(
+                        List.of(new HttpUrl(true, "127.0.0.1", 0)),
+                        List.of(),
+                        List.of(),
+                        ClientListeners.MAX_STREAMS,
+                        true),
                 new TlsSettings(
                         server.certificates(),
                         server.key(),
@@ -103,7 +108,8 @@ class ClientTlsTest {
                         List.of(),
                         versions,
                         AllowedNames.ANY),
-                null, activity -> null);
+                null,
+                activity -> null);
     }
 
     private ClientPort open(boolean checksClients) throws IOException {
@@ -149,7 +155,8 @@ class ClientTlsTest {
         Path trusted = write("ca.crt", authority.certificatePem());
         TlsSettings settings =
                 new TlsSettings(null, null, trusted, null, true, true, List.of(), List.of("TLSv1.3"), AllowedNames.ANY);
-        ClientListeners urls = new ClientListeners(List.of(new HttpUrl(true, "127.0.0.1", 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true);
+        ClientListeners urls = new ClientListeners(
+                List.of(new HttpUrl(true, "127.0.0.1", 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true);
         try (ClientPort port = ClientPort.open(member.backend(), urls, settings, null, activity -> null)) {
             ServerTrust anonymous = ServerTrust.unverified(null);
             assertThatThrownBy(() -> count(port, anonymous)).isInstanceOf(StatusRuntimeException.class);

@@ -25,7 +25,11 @@ class ConnectionLimitTest {
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final HttpServer server = HttpServer.start(
             eventLoops,
-            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
+            List.of(new HttpAddress(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    null,
+                    HttpAddress.Scope.ALL,
+                    ClientListeners.MAX_STREAMS)),
             exchange -> {
                 exchange.respond(Response.json(200, "{}"));
                 return Exchange.Listener.NONE;

@@ -20,7 +20,11 @@ class HeaderLimitTest {
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final HttpServer server = HttpServer.start(
             eventLoops,
-            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
+            List.of(new HttpAddress(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    null,
+                    HttpAddress.Scope.ALL,
+                    ClientListeners.MAX_STREAMS)),
             exchange -> {
                 exchange.respond(Response.text(200, "ok\n"));
                 return Exchange.Listener.NONE;

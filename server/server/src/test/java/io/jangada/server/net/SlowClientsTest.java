@@ -56,7 +56,9 @@ class SlowClientsTest {
                 eventLoops,
                 List.of(new HttpAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        tls ? SlowClientsTest::addTls : null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
+                        tls ? SlowClientsTest::addTls : null,
+                        HttpAddress.Scope.ALL,
+                        ClientListeners.MAX_STREAMS)),
                 SlowClientsTest::route,
                 budget);
         return connectTo(server);

@@ -35,7 +35,11 @@ class SlowReadersTest {
     private final Socket socket = new Socket();
     private final HttpServer server = HttpServer.start(
             eventLoops,
-            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
+            List.of(new HttpAddress(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    null,
+                    HttpAddress.Scope.ALL,
+                    ClientListeners.MAX_STREAMS)),
             this::answer,
             budget);
 

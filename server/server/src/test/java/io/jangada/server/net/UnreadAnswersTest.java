@@ -33,7 +33,11 @@ class UnreadAnswersTest {
     private long mostPendingBytes;
     private final HttpServer server = HttpServer.start(
             eventLoops,
-            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpAddress.Scope.ALL, ClientListeners.MAX_STREAMS)),
+            List.of(new HttpAddress(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    null,
+                    HttpAddress.Scope.ALL,
+                    ClientListeners.MAX_STREAMS)),
             this::answer,
             new ClientBudget(256 << 20));
 

@@ -135,7 +135,13 @@ abstract class ClientPortTarget implements FuzzTarget {
                 Instant.EPOCH,
                 2,
                 null);
-        port = ClientPort.open(backend, new ClientListeners(List.of(new HttpUrl(HOST, 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true), TlsSettings.NONE, null, activity -> null);
+        port = ClientPort.open(
+                backend,
+                new ClientListeners(
+                        List.of(new HttpUrl(HOST, 0)), List.of(), List.of(), ClientListeners.MAX_STREAMS, true),
+                TlsSettings.NONE,
+                null,
+                activity -> null);
         appender.start();
         log.addAppender(appender);
     }
