@@ -63,14 +63,14 @@ class RequestCountsTest {
     @Test
     void aGet() throws Exception {
         RangeRequest get = RangeRequest.newBuilder().setKey(key(0)).build();
-        assertThat(allocatedBytes(() -> kv.range(get))).isBetween(1L, 9_700L);
+        assertThat(allocatedBytes(() -> kv.range(get))).isBetween(1L, 5_400L);
     }
 
     @Test
     void aPage() throws Exception {
         RangeRequest page =
                 RangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(KEYS)).build();
-        assertThat(allocatedBytes(() -> kv.range(page))).isBetween(1L, 62_000L);
+        assertThat(allocatedBytes(() -> kv.range(page))).isBetween(1L, 52_000L);
     }
 
     @Test
@@ -87,7 +87,7 @@ class RequestCountsTest {
             stream.onNext(renewal);
             return responses.next();
         });
-        assertThat(bytes).isBetween(1L, 6_300L);
+        assertThat(bytes).isBetween(1L, 6_100L);
     }
 
     private static ByteString key(int number) {
