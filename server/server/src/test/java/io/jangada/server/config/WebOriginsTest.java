@@ -12,7 +12,7 @@ class WebOriginsTest {
     @Test
     void anEmptyListAllowsNoOrigin() {
         assertThat(WebOrigins.parse("")).isEqualTo(WebOrigins.NONE);
-        assertThat(WebOrigins.NONE.isEmpty()).isTrue();
+        assertThat(WebOrigins.NONE.origins()).isEmpty();
         assertThat(WebOrigins.NONE.allows("http://127.0.0.1:2379")).isFalse();
     }
 
