@@ -126,20 +126,18 @@ public final class View implements State, AutoCloseable {
 
     @Override
     public KeyValue cachedKeyValue(Row row) {
-        return row.with(row.valueBytes() == 0 ? Bytes.EMPTY : owner.values().valueOf(row, this::valueOf));
+        Bytes value = row.valueBytes() == 0 ? Bytes.EMPTY : owner.values().get(row);
+        if (value == null) {
+            // A read from the disk can hang, so it must not hold a lock of the cache.
+            value = valueOf(row);
+            owner.values().put(row, value);
+        }
+        return row.with(value);
     }
 
     /** Adds a holder. Returns false if the view has already been released. */
     boolean hold() {
-        while (true) {
-            int now = holders.get();
-            if (now == 0) {
-                return false;
-            }
-            if (holders.compareAndSet(now, now + 1)) {
-                return true;
-            }
-        }
+        return holders.updateAndGet(now -> now == 0 ? 0 : now + 1) > 0;
     }
 
     @Override
