@@ -29,13 +29,13 @@ final class RequestCountsTest {
             SoftAssertions each = new SoftAssertions();
 
             commands.run();
-            each.assertThat(counters.allocatedBytes(commands)).isCloseTo(12_240, withinPercentage(3));
-            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(6.34, withinPercentage(3));
+            each.assertThat(counters.allocatedBytes(commands)).isCloseTo(10_690, withinPercentage(3));
+            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(6.36, withinPercentage(3));
             reads.run();
-            each.assertThat(counters.allocatedBytes(reads)).isCloseTo(5_180, withinPercentage(3));
-            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.78, withinPercentage(3));
-            each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(159_500, withinPercentage(3));
-            each.assertThat(sum(counters.bytecodes(reads))).isCloseTo(60_800, withinPercentage(3));
+            each.assertThat(counters.allocatedBytes(reads)).isCloseTo(4_540, withinPercentage(3));
+            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.74, withinPercentage(3));
+            each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(136_900, withinPercentage(3));
+            each.assertThat(sum(counters.bytecodes(reads))).isCloseTo(52_100, withinPercentage(3));
             each.assertAll();
         }
     }
