@@ -31,7 +31,7 @@ import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.TransferNotice;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +82,7 @@ enum MessageType {
     static final int GROUP_ROW_BYTES = 33;
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[FrameLayout.HAS_REPLICAS];
-    private static final Map<Class<?>, MessageType> BY_CLASS = new IdentityHashMap<>();
+    private static final Map<Class<?>, MessageType> BY_CLASS = new HashMap<>();
 
     static {
         for (MessageType type : values()) {
