@@ -222,11 +222,11 @@ public final class Effects {
     }
 
     public List<Load> loads() {
-        return rare().loads;
+        return new ArrayList<>(rare().loads);
     }
 
     public List<RepairRead> repairReads() {
-        return rare().repairReads;
+        return new ArrayList<>(rare().repairReads);
     }
 
     public List<Appended> appended() {
@@ -242,7 +242,7 @@ public final class Effects {
     }
 
     public List<ReadChunk> readChunks() {
-        return rare().readChunks;
+        return new ArrayList<>(rare().readChunks);
     }
 
     /** Returns the pieces of a snapshot to store, in this order. */
