@@ -130,8 +130,8 @@ final class BusyGroups {
                         speeds),
                 new Table(
                         "Costs of busy groups",
-                        "CPU time, allocations, network and writes are those of all three hosts for one command, or for 1,000."
-                                + " Syncs are counted with strace in a separate load, which is slower. The other"
+                        "CPU time, allocations, network and writes are those of all three hosts for one command, or for"
+                                + " 1,000. Syncs are counted with strace in a separate load, which is slower. The other"
                                 + " columns are for one host.",
                         columns(COSTS),
                         costs),
