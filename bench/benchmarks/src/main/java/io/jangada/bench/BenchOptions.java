@@ -1,6 +1,7 @@
 package io.jangada.bench;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -20,8 +21,8 @@ public abstract class BenchOptions implements Callable<Integer> {
             names = "--folder",
             paramLabel = "FOLDER",
             defaultValue = "target",
-            description = "A folder on the disk to measure. The benchmark creates its own folder in it and deletes it"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "A folder on the disk to measure. The benchmark creates a folder bench-* in it, which stays"
+                    + " only after an interruption (default: ${DEFAULT-VALUE}).")
     private Path folder = Path.of("target");
 
     @Option(
@@ -54,7 +55,7 @@ public abstract class BenchOptions implements Callable<Integer> {
                         .build());
         line.setExecutionExceptionHandler((problem, failed, arguments) -> {
             // Other exceptions are defects, for which picocli prints the stack trace.
-            if (!(problem instanceof IOException)) {
+            if (!(problem instanceof IOException || problem instanceof UncheckedIOException)) {
                 throw problem;
             }
             System.err.println(failed.getCommandName() + ": " + problem.getMessage());
@@ -69,7 +70,7 @@ public abstract class BenchOptions implements Callable<Integer> {
             return Files.createDirectories(folder.toAbsolutePath());
         } catch (IOException e) {
             throw invalid("--folder is " + folder
-                    + ", which is no folder and cannot be created; name one on the disk to measure");
+                    + ", which is not a folder and cannot be created; name one on the disk to measure");
         }
     }
 

@@ -71,7 +71,9 @@ public record ServerProgram(String title, String program, String javaOptions) {
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
         } catch (IOException e) {
-            throw new IOException("Cannot start '" + program + "'. Install it, or leave it out of --compare.", e);
+            String remedy =
+                    title.equals(ETCD) ? "Install it, or leave it out of --compare." : "Set --server to a bin/etcd.";
+            throw new IOException("Cannot start '" + program + "'. " + remedy, e);
         }
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {

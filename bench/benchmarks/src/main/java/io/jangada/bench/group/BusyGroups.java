@@ -126,7 +126,7 @@ final class BusyGroups {
                         "1,024 commands of 256 bytes are in progress, spread evenly over the groups. Each host proposes"
                                 + " to the groups that it leads, and repeats a command that fails. The latencies are"
                                 + " those of the slowest host.",
-                        columns(SPEEDS, "% of one group", "times slower"),
+                        columns(SPEEDS, "% of one group", "times slower than Jangada"),
                         speeds),
                 new Table(
                         "Costs of busy groups",

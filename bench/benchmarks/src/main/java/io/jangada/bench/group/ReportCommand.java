@@ -94,7 +94,7 @@ abstract class ReportCommand extends BenchOptions {
                         + " MiB, and they create the load.",
                 method,
                 "The figures are medians. Rounds: " + rounds() + ". A closed loop lasts " + seconds() + " s.",
-                "Each trial started with empty folders. At its end, all nodes had the same data."));
+                "Each trial starts with empty folders, and fails if its nodes end with different data."));
         facts.addAll(failures);
         return facts;
     }

@@ -25,7 +25,7 @@ final class MeasuredProcessTest {
         try (Cluster cluster = Cluster.start(Library.JANGADA.command(64), 1, folder)) {
             assertThatIOException()
                     .isThrownBy(() -> cluster.run(Load.closed(1, 128 << 20, 1)))
-                    .withMessageContaining("a node has ended")
+                    .withMessageContaining("a node has ended; check --heap")
                     .withMessageContaining("Terminating due to java.lang.OutOfMemoryError");
         }
     }
