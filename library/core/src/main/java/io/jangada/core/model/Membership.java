@@ -160,6 +160,9 @@ public record Membership(
     // The first call of a generated method takes milliseconds, which would delay each start.
     @Override
     public boolean equals(Object other) {
+        if (this == other) {
+            return true;
+        }
         return other instanceof Membership that
                 && voters.equals(that.voters)
                 && learners.equals(that.learners)

@@ -29,7 +29,6 @@ import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -396,7 +395,7 @@ final class Context {
      * member that should not lead also comes after the voters that wait for this reason.
      */
     long electionTimeoutNanos() {
-        if (!Objects.equals(turns.membership, membership()) || !turns.draining.equals(draining)) {
+        if (!turns.membership.equals(membership()) || !turns.draining.equals(draining)) {
             turns = new Turns(membership(), draining, countTurns());
         }
         return timer.electionTimeoutNanos() + turns.count * config.timing().electionTimeoutMinNanos();

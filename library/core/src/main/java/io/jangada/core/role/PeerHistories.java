@@ -17,7 +17,6 @@ import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +97,7 @@ final class PeerHistories {
     }
 
     void endStep() {
-        if (!Objects.equals(announced, context.memberships.latest())) {
+        if (!announced.equals(context.memberships.latest())) {
             announced = context.memberships.latest();
             context.others().forEach(this::announce);
         }

@@ -142,7 +142,7 @@ final class ComparisonRounds {
     }
 
     private void forgetFormer(Membership next) {
-        if (!Objects.equals(members, next)) {
+        if (!members.equals(next)) {
             for (NodeId member : members.members()) {
                 long before = members.infoOf(member).incarnation();
                 long after = next.infoOf(member).incarnation();

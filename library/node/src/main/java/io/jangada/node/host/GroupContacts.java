@@ -9,7 +9,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -75,7 +74,7 @@ final class GroupContacts {
     /** Updates the row and the members. Returns whether one of them has changed. */
     boolean publish(RaftStatus status) {
         Membership current = status.currentMembership();
-        boolean otherMembers = !Objects.equals(current, membership);
+        boolean otherMembers = !current.equals(membership);
         if (otherMembers) {
             former.addAll(membership.members());
             current.members().forEach(former::remove);

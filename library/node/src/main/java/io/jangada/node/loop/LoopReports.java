@@ -22,7 +22,6 @@ import io.jangada.node.observe.PublishedProgress;
 import io.jangada.node.request.RequestErrors;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +113,7 @@ public final class LoopReports {
         return current.term() == previous.term()
                 && current.role() == previous.role()
                 && current.leader().equals(previous.leader())
-                && Objects.equals(current.membership(), previous.membership())
+                && current.membership().equals(previous.membership())
                 && raft.isRemoved() == removed
                 && raft.rejectedBy().equals(rejecting);
     }

@@ -144,7 +144,7 @@ public final class PeerSurvey {
     /** Starts a round if one is due. Returns the time of the next call. */
     long check(long nowNanos) {
         RaftStatus status = loop.raftStatus();
-        if (setup == null || Objects.equals(status.membership(), complete) || leavesItToTheLeader(setup, status)) {
+        if (setup == null || status.membership().equals(complete) || leavesItToTheLeader(setup, status)) {
             return Long.MAX_VALUE;
         } else if (waitingFor != null && !status.leader().isNone() && votes(report(setup))) {
             hasVoted = true;
