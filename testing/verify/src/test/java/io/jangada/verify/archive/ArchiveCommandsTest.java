@@ -234,9 +234,10 @@ final class ArchiveCommandsTest {
                         .contains("compacted");
                 jangada(copy, "put", "key", "of the copy");
                 awaitArchived(copy);
-                jangada(old, "put", "key", "of the original");
-                awaitArchived(old);
             }
+            // An idle cluster also records its time, so only a stopped copy cannot have the newest moment.
+            jangada(old, "put", "key", "of the original");
+            awaitArchived(old);
         }
 
         assertThat(succeed("backup", "list", url())).contains(" to 6 ", " to 1000000003 ");
