@@ -21,7 +21,6 @@ import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +103,7 @@ record SystemEnvironment(@Nullable Path path, Map<GroupId, Disk> inMemory, Worke
 
     @Override
     public long newSeed() {
-        return new SecureRandom().nextLong();
+        return newIncarnation();
     }
 
     @Override

@@ -82,9 +82,9 @@ final class LogImport {
     /** Refuses a folder of an unknown group that has segments or snapshots, but no identity. */
     static void requireNoLostLog(Disk folder, List<String> names) throws IOException {
         // The first segment exists before the identity, and is empty then.
-        boolean onlyFirstSegment = FileNames.segmentsIn(names).equals(List.of(FileNames.segment(1)));
-        boolean hasSegments = !FileNames.segmentsIn(names).isEmpty()
-                && (!onlyFirstSegment || LogFolder.hasRecords(folder, FileNames.segment(1)));
+        List<String> segments = FileNames.segmentsIn(names);
+        boolean hasSegments = !segments.isEmpty()
+                && (!segments.equals(List.of(FileNames.segment(1))) || LogFolder.hasRecords(folder, segments.get(0)));
         if (hasSegments || !FileNames.snapshotsIn(names).isEmpty()) {
             throw new StorageRefusedException(
                     folder.location(),

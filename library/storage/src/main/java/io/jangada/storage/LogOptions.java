@@ -38,8 +38,8 @@ public record LogOptions(
      * Segments of 64 MiB, writes of up to 4 MiB, two spare segments, a separate thread to prepare segments, and a
      * reserve of 256 MiB.
      */
-    public static final LogOptions DEFAULT = new LogOptions(
-            64 << 20, 4 << 20, 2, () -> new SecureRandom().nextLong(), LogOptions::startThread, 256 << 20);
+    public static final LogOptions DEFAULT =
+            new LogOptions(64 << 20, 4 << 20, 2, new SecureRandom()::nextLong, LogOptions::startThread, 256 << 20);
 
     private static final int MIN_SEGMENT_BYTES = 16 << 10;
     private static final int MIN_BUFFER_BYTES = 4 << 10;

@@ -68,6 +68,10 @@ final class RequestCounts {
     private void stepped(int groups, int requests) throws IOException, InterruptedException {
         try (Cluster cluster = startStepped(groups, folder)) {
             MeasuredProcess hosts = cluster.leader();
+            if (groups > 1) {
+                double bytes = Double.parseDouble(hosts.ask("allocated")) / groups;
+                rows.add(Arrays.asList("new group, " + Table.text(groups) + " stepped", bytes, null, null, null));
+            }
             count(
                     Table.text(groups) + " stepped",
                     cluster,

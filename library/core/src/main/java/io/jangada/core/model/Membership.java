@@ -55,7 +55,7 @@ public record Membership(
             }
         }
         known.addAll(outgoing);
-        if (!new HashSet<>(learners).containsAll(promotions.keySet())) {
+        if (!promotions.isEmpty() && !new HashSet<>(learners).containsAll(promotions.keySet())) {
             throw new IllegalArgumentException(
                     "promotions " + promotions + " contain nodes that are not in the learners " + learners);
         }
@@ -81,11 +81,10 @@ public record Membership(
     }
 
     private static List<NodeId> sorted(Collection<NodeId> nodes, String what) {
-        TreeSet<NodeId> ordered = new TreeSet<>(nodes);
-        if (ordered.contains(NodeId.NONE)) {
+        if (nodes.contains(NodeId.NONE)) {
             throw new IllegalArgumentException("node id 0 cannot be " + what);
         }
-        return List.copyOf(ordered);
+        return List.copyOf(nodes.size() < 2 ? nodes : new TreeSet<>(nodes));
     }
 
     public static Membership ofVoters(Collection<NodeId> voters) {

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /** Writes big-endian numbers, and texts as a length and two bytes for each character. */
 final class PayloadWriter {
-    private byte[] bytes = new byte[128];
+    private byte[] bytes = new byte[256];
     private int length;
 
     PayloadWriter u8(int value) {

@@ -207,8 +207,8 @@ final class RemovalCheck {
     }
 
     private boolean hasPeerInSameGroup() {
-        for (NodeId member : context.others()) {
-            if (isInSameGroup(member)) {
+        for (NodeId member : context.membership().members()) {
+            if (!member.equals(context.self()) && isInSameGroup(member)) {
                 return true;
             }
         }

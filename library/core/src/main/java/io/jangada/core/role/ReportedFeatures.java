@@ -15,7 +15,7 @@ import java.util.Map;
  * {@link #has} and {@link #lacks} return false, so the caller chooses the default.
  */
 final class ReportedFeatures {
-    private final Map<PeerFeature, Map<NodeId, Boolean>> reports = new EnumMap<>(PeerFeature.class);
+    private final Map<NodeId, Map<PeerFeature, Boolean>> reports = new HashMap<>();
 
     /** Records the features in an event. Has no effect if the event reports none. */
     void observe(Event event) {
@@ -31,21 +31,27 @@ final class ReportedFeatures {
     }
 
     private void record(NodeId peer, PeerFeature feature, boolean supported) {
-        reports.computeIfAbsent(feature, unused -> new HashMap<>()).put(peer, supported);
+        reports.computeIfAbsent(peer, unused -> new EnumMap<>(PeerFeature.class))
+                .put(feature, supported);
     }
 
     /** Returns whether the peer is known to have the feature. */
     boolean has(NodeId peer, PeerFeature feature) {
-        return reports.getOrDefault(feature, Map.of()).getOrDefault(peer, false);
+        return reports.getOrDefault(peer, Map.of()).getOrDefault(feature, false);
     }
 
     /** Returns whether the peer is known to lack the feature. */
     boolean lacks(NodeId peer, PeerFeature feature) {
-        return !reports.getOrDefault(feature, Map.of()).getOrDefault(peer, true);
+        return !reports.getOrDefault(peer, Map.of()).getOrDefault(feature, true);
     }
 
     /** Returns whether the transport has reported this feature, or its absence, for any peer. */
     boolean isReported(PeerFeature feature) {
-        return reports.containsKey(feature);
+        for (Map<PeerFeature, Boolean> report : reports.values()) {
+            if (report.containsKey(feature)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

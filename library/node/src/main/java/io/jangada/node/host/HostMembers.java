@@ -49,6 +49,9 @@ public final class HostMembers {
                 .map(node ->
                         new Member(node, membership.infoOf(node).address(), hostIncarnationOf(membership.infoOf(node))))
                 .toList();
+        if (members.equals(byGroup.get(group))) {
+            return;
+        }
         members.forEach(member -> add(group, member));
         List<Member> previous = members.isEmpty() ? byGroup.remove(group) : byGroup.put(group, members);
         if (previous != null) {

@@ -111,7 +111,7 @@ public final class HostedGroups extends SignalledWorker {
     }
 
     Map<Long, GroupRow> table() {
-        Map<Long, GroupRow> table = new HashMap<>();
+        Map<Long, GroupRow> table = new HashMap<>(loops.size() * 4 / 3 + 1);
         loops.forEach((group, loop) -> {
             GroupRow row = loop.row();
             if (row != null) {

@@ -74,7 +74,7 @@ public final class Inbox<R> {
 
     private final Queue<Ordered<R>> proposals = new MpscUnboundedAtomicArrayQueue<>(CHUNK);
     private final Queue<Request.Read<?>> reads;
-    private final Queue<GroupOperation> operations = new MpscAtomicArrayQueue<>(MAX_OPERATIONS);
+    private final Queue<GroupOperation> operations = new MpscChunkedAtomicArrayQueue<>(4, MAX_OPERATIONS);
     private final Queue<Message> messages;
     private final Queue<Report> reports = new MpscUnboundedAtomicArrayQueue<>(64);
     private final GroupMemory memory;

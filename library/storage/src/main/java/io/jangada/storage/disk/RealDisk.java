@@ -40,7 +40,7 @@ public final class RealDisk implements Disk {
     /** Returns the real path of a folder. Durably creates it if it does not exist. */
     static Path created(Path folder) throws IOException {
         Path absolute = folder.toAbsolutePath().normalize();
-        if (Files.exists(absolute) && !Files.isDirectory(absolute)) {
+        if (!Files.isDirectory(absolute) && Files.exists(absolute)) {
             throw new IOException(absolute + " is not a folder. Name a folder, or a path that does not exist yet");
         }
         create(absolute);
@@ -90,7 +90,7 @@ public final class RealDisk implements Disk {
 
     static List<String> namesIn(Path folder) throws IOException {
         try (Stream<Path> paths = Files.list(folder)) {
-            return paths.map(Path::getFileName).map(Path::toString).toList();
+            return paths.map(path -> String.valueOf(path.getFileName())).toList();
         } catch (IOException e) {
             throw failure("list", folder, e);
         }

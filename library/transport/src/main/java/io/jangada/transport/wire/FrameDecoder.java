@@ -229,7 +229,7 @@ public final class FrameDecoder {
             throw new MalformedFrameException("heartbeat with " + Integer.toUnsignedString(count) + " rows in "
                     + body.remaining() + " bytes; a row has " + MessageType.GROUP_ROW_BYTES);
         }
-        Map<Long, GroupRow> table = new HashMap<>();
+        Map<Long, GroupRow> table = new HashMap<>(count * 4 / 3 + 1);
         for (int i = 0; i < count; i++) {
             table.put(body.getLong(), new GroupRow(body.getLong(), flag(body), term(body), new NodeId(body.getLong())));
         }
