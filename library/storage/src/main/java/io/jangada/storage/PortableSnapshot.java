@@ -4,6 +4,7 @@ import static io.jangada.storage.snapshot.ExportedContent.damaged;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.ChunkStream;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
@@ -219,55 +220,34 @@ public final class PortableSnapshot {
     }
 
     /** Reads the header and then the content from the store. */
-    private static final class Exported extends InputStream {
+    private static final class Exported extends ChunkStream {
         private final SnapshotStore store;
         private final SnapshotMeta snapshot;
-        private byte[] piece;
-        private int at;
+        private final ByteBuffer header;
         /** The offset in the content after the current piece. */
         private long nextOffset;
 
         Exported(SnapshotStore store, SnapshotMeta snapshot, byte[] header) {
             this.store = store;
             this.snapshot = snapshot;
-            this.piece = header;
+            this.header = ByteBuffer.wrap(header);
         }
 
-        /** Returns false at the end of the content. */
-        private boolean fill() throws IOException {
-            if (at < piece.length) {
-                return true;
+        @Override
+        protected @Nullable ByteBuffer next() throws IOException {
+            if (header.hasRemaining()) {
+                return header;
             }
             if (nextOffset == snapshot.sizeBytes()) {
-                return false;
+                return null;
             }
-            piece = store.read(snapshot, nextOffset, PIECE_BYTES);
-            at = 0;
+            byte[] piece = store.read(snapshot, nextOffset, PIECE_BYTES);
             nextOffset += piece.length;
             if (piece.length == 0) {
                 throw new IOException("Cannot export the snapshot of index " + snapshot.index()
                         + ": the node has deleted it. Take a new one");
             }
-            return true;
-        }
-
-        @Override
-        public int read() throws IOException {
-            return fill() ? piece[at++] & 0xff : -1;
-        }
-
-        @Override
-        public int read(byte[] target, int from, int length) throws IOException {
-            if (length == 0) {
-                return 0;
-            }
-            if (!fill()) {
-                return -1;
-            }
-            int count = Math.min(length, piece.length - at);
-            System.arraycopy(piece, at, target, from, count);
-            at += count;
-            return count;
+            return ByteBuffer.wrap(piece);
         }
     }
 }

@@ -80,11 +80,6 @@ public record RecordHeader(
         return has(END);
     }
 
-    /** Returns whether this is a mark. */
-    public boolean isMark() {
-        return has(MARK);
-    }
-
     /** Returns whether this is a record, and neither a mark nor the end of the segment. */
     public boolean isRecord() {
         return (flags & (MARK | END)) == 0;

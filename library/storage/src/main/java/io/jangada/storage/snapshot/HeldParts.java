@@ -1,6 +1,7 @@
 package io.jangada.storage.snapshot;
 
 import io.jangada.api.StateFile;
+import io.jangada.api.internal.ChunkStream;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.storage.disk.Disk;
 import java.io.IOException;
@@ -76,8 +77,7 @@ public final class HeldParts implements SnapshotStore.HeldFiles {
         }
 
         @Override
-        @Nullable
-        ByteBuffer next() throws IOException {
+        protected @Nullable ByteBuffer next() throws IOException {
             return next == chunks ? null : reader.chunk(next++);
         }
 

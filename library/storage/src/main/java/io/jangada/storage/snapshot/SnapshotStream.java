@@ -1,5 +1,6 @@
 package io.jangada.storage.snapshot;
 
+import io.jangada.api.internal.ChunkStream;
 import io.jangada.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,8 +35,7 @@ public final class SnapshotStream extends ChunkStream {
     }
 
     @Override
-    @Nullable
-    ByteBuffer next() throws IOException {
+    protected @Nullable ByteBuffer next() throws IOException {
         if (closed) {
             throw new IOException("the stream is closed");
         }

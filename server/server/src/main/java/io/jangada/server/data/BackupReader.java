@@ -1,17 +1,19 @@
 package io.jangada.server.data;
 
+import io.jangada.api.internal.ChunkStream;
 import io.jangada.storage.Fingerprint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a backup; as a stream, it returns the content. Each chunk is checked before any of its bytes is returned. The
  * stream ends normally only if the whole file is valid. Keeps one chunk in memory. Not thread-safe.
  */
-final class BackupReader extends InputStream {
+final class BackupReader extends ChunkStream {
     private final InputStream source;
     private final String file;
     private final MessageDigest digest = BackupEnd.digest();
@@ -19,8 +21,6 @@ final class BackupReader extends InputStream {
     private final byte[] chunk = new byte[BackupHeader.CHUNK_BYTES];
     private final BackupHeader header;
     private final int headerChecksum;
-    private int at;
-    private int filled;
     private long contentBytes;
     private long position;
     private boolean ended;
@@ -61,36 +61,15 @@ final class BackupReader extends InputStream {
     }
 
     @Override
-    public int read() throws IOException {
-        return advance() ? chunk[at++] & 0xff : -1;
-    }
-
-    @Override
-    public int read(byte[] target, int from, int length) throws IOException {
-        if (length == 0) {
-            return 0;
-        }
-        if (!advance()) {
-            return -1;
-        }
-        int count = Math.min(length, filled - at);
-        System.arraycopy(chunk, at, target, from, count);
-        at += count;
-        return count;
-    }
-
-    private boolean advance() throws IOException {
-        if (at < filled) {
-            return true;
-        }
+    protected @Nullable ByteBuffer next() throws IOException {
         if (ended) {
-            return false;
+            return null;
         }
         long begin = position;
         int length = ByteBuffer.wrap(take(4)).getInt();
         if (length == 0) {
             end();
-            return false;
+            return null;
         }
         if (length < 0 || length > chunk.length) {
             throw damaged(begin, "a chunk has an impossible length, " + length);
@@ -102,9 +81,7 @@ final class BackupReader extends InputStream {
         }
         fingerprint.update(ByteBuffer.wrap(chunk, 0, length));
         contentBytes += length;
-        at = 0;
-        filled = length;
-        return true;
+        return ByteBuffer.wrap(chunk, 0, length);
     }
 
     private void end() throws IOException {

@@ -106,7 +106,8 @@ final class LogTarget implements FuzzTarget {
                     byte[] record = Arrays.copyOfRange(file, at, at + RecordHeader.BYTES + header.bodyLength());
                     boolean intact = header.bodyChecksum()
                             == Checksum.of(ByteBuffer.wrap(record), RecordHeader.BYTES, header.bodyLength());
-                    pieces.add(Pieces.piece((header.isMark() ? AT_BLOCK : 0) | (intact ? 0 : DAMAGED_BODY), record));
+                    pieces.add(Pieces.piece(
+                            (header.has(RecordHeader.MARK) ? AT_BLOCK : 0) | (intact ? 0 : DAMAGED_BODY), record));
                 }
                 at += header == null ? RecordHeader.ALIGNMENT : header.size();
             }

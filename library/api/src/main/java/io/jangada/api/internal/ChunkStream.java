@@ -1,4 +1,4 @@
-package io.jangada.storage.snapshot;
+package io.jangada.api.internal;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -6,12 +6,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A stream of content that is read and checked in chunks. Not thread-safe. */
-abstract class ChunkStream extends InputStream {
+public abstract class ChunkStream extends InputStream {
 
     private ByteBuffer current = ByteBuffer.allocate(0);
 
     /** Returns the next chunk, which is not empty and valid until the next call, or null at the end. */
-    abstract @Nullable ByteBuffer next() throws IOException;
+    protected abstract @Nullable ByteBuffer next() throws IOException;
 
     @Override
     public int read() throws IOException {
