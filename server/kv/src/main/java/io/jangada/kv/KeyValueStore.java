@@ -364,8 +364,10 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      * @throws KvException with {@link KvError#PERMISSION_DENIED}
      */
     public void requireWritableLease(long id, Access user) {
-        try (View view = generations.acquire()) {
-            LeaseTable.requireWritable(view.index(), id, user);
+        if (!user.isRoot()) {
+            try (View view = generations.acquire()) {
+                LeaseTable.requireWritable(view.index(), id, user);
+            }
         }
     }
 

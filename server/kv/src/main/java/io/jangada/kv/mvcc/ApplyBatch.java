@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +45,7 @@ public final class ApplyBatch implements AutoCloseable {
     private final Draft draft;
     private final Overlay overlay;
     private final Map<Long, Lease> leases = new LinkedHashMap<>();
-    private final LongFunction<@Nullable Lease> knownLeases;
+    private final Function<Long, @Nullable Lease> knownLeases;
     private Meta meta;
     private AuthState auth;
     private List<Alarm> alarms;
@@ -57,7 +56,7 @@ public final class ApplyBatch implements AutoCloseable {
      *
      * @param knownLeases returns a lease of that view, or null
      */
-    public ApplyBatch(View state, AuthState auth, List<Alarm> alarms, LongFunction<@Nullable Lease> knownLeases) {
+    public ApplyBatch(View state, AuthState auth, List<Alarm> alarms, Function<Long, @Nullable Lease> knownLeases) {
         this.knownLeases = knownLeases;
         this.state = state;
         this.draft = new Draft(state);
@@ -191,7 +190,7 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     private KvResponse renew(LeaseRenewRequest request, long index) {
-        postponesLeases |= request.equals(LeaseRenewRequest.WAITING);
+        postponesLeases |= request.ids().isEmpty();
         List<Long> ttl = new ArrayList<>(request.ids().size());
         for (Long id : request.ids()) {
             Lease lease = lease(id);

@@ -75,8 +75,9 @@ final class Draft implements State {
 
     /** Adds the records of the new rows and their values. */
     void addTo(BatchParts parts) {
+        long first = firstNew();
         for (int i = 0; i < values.size(); i++) {
-            Row row = index.log().get(firstNew() + i);
+            Row row = index.log().get(first + i);
             RowRecords.putValue(parts.batch(), row, read(values.get(i)));
             parts.added((long) RowRecords.put(parts.batch(), row) + row.valueBytes());
         }

@@ -88,7 +88,7 @@ public final class LeaseTable {
 
     /** Adds the records of changed leases, and deletes those of revoked ones (entry 0). */
     static void write(Batch batch, Collection<Lease> leases) {
-        for (Lease lease : leases) {
+        leases.forEach(lease -> {
             if (lease.renewedAt() == 0) {
                 batch.delete(RecordKeys.lease(lease.id()));
             } else {
@@ -97,6 +97,6 @@ public final class LeaseTable {
                 RecordKeys.putLong(record, RENEWED_AT, lease.renewedAt());
                 batch.put(RecordKeys.lease(lease.id()), record);
             }
-        }
+        });
     }
 }

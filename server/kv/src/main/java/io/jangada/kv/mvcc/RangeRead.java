@@ -139,14 +139,12 @@ public final class RangeRead {
         List<Row> rows = new ArrayList<>(1);
         RowCursor versions = open();
         Row row = next(versions, sizeListener);
-        for (; row != null && rows.size() < limit(); row = next(versions, sizeListener)) {
+        for (long limit = limit(); row != null && rows.size() < limit; row = next(versions, sizeListener)) {
             sizeListener.accept(bytes(row));
             rows.add(row);
         }
         List<KeyValue> kvs = new ArrayList<>(rows.size());
-        for (Row chosen : rows) {
-            kvs.add(keyValue(chosen));
-        }
+        rows.forEach(chosen -> kvs.add(keyValue(chosen)));
         return new KvResponse.Range(currentRevision, kvs, row != null, range.single() && !rows.isEmpty() ? 1 : count());
     }
 

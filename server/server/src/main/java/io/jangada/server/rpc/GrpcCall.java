@@ -69,23 +69,25 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
     @Override
     public void sendMessage(A message) {
         MessageLite content = (MessageLite) message;
-        if (content.getSerializedSize() <= Http2Exchange.SMALL_BYTES - MessageReader.PREFIX_BYTES
-                && getMethodDescriptor().getType().serverSendsOneMessage()) {
+        if (getMethodDescriptor().getType().serverSendsOneMessage()
+                && content.getSerializedSize() <= Http2Exchange.SMALL_BYTES - MessageReader.PREFIX_BYTES) {
             smallMessage = content;
         } else {
-            prepare(content).run();
+            write(encode(content));
         }
     }
 
     @Override
     public Runnable prepare(MessageLite message) {
         ByteBuf encoded = encode(message);
-        return () -> {
-            counts().sent(message.getSerializedSize());
-            beginResponse();
-            writeBatch();
-            exchange.write(encoded);
-        };
+        return () -> write(encoded);
+    }
+
+    private void write(ByteBuf encoded) {
+        counts().sent(encoded.readableBytes() - MessageReader.PREFIX_BYTES);
+        beginResponse();
+        writeBatch();
+        exchange.write(encoded);
     }
 
     @Override

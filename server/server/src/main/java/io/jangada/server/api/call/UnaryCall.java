@@ -39,6 +39,8 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     /** The encoding of a larger response would block the event loop for too long. */
     private static final int SMALL_RESPONSE_BYTES = 256 << 10;
 
+    private static final CompletableFuture<?> NOTHING = CompletableFuture.completedFuture(null);
+
     private final String method;
     private final StreamObserver<T> observer;
     private final IncomingCall context;
@@ -49,7 +51,7 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     private volatile Runnable release = () -> {};
 
     /** The latest future that this call waits for. */
-    private volatile CompletableFuture<?> awaited = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> awaited = NOTHING;
 
     private volatile boolean executed;
     private volatile boolean ended;
