@@ -40,7 +40,7 @@ public final class RealDisk implements Disk {
     /** Returns the real path of a folder. Durably creates it if it does not exist. */
     static Path created(Path folder) throws IOException {
         Path absolute = folder.toAbsolutePath().normalize();
-        if (!Files.isDirectory(absolute) && Files.exists(absolute)) {
+        if (Files.exists(absolute) && !Files.isDirectory(absolute)) {
             throw new IOException(absolute + " is not a folder. Name a folder, or a path that does not exist yet");
         }
         create(absolute);
