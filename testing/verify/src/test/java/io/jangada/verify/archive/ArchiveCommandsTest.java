@@ -221,7 +221,6 @@ final class ArchiveCommandsTest {
                 jangada(old, "put", "key", "later");
                 awaitArchived(old);
             };
-
             try (RealCluster copy = RealCluster.startPrepared(
                     3, Files.createDirectory(folder.resolve("copy")), archiveFlags(), restore)) {
                 assertThat(jangada(copy, "get", "key")).isEqualTo("key\nfirst\n");
