@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -285,5 +286,7 @@ public final class HostHeartbeats extends SignalledWorker implements MessageRece
     }
 
     @Override
-    public void peerConnected(NodeId peer, long incarnation) {}
+    public void peerConnected(NodeId peer, long incarnation) {
+        Optional.ofNullable(peers.get(peer)).ifPresent(PeerHost::connected);
+    }
 }

@@ -19,6 +19,9 @@ final class PeerHost {
     /** After a pause of this process, the heartbeats that wait in the socket get this many intervals to arrive. */
     private static final int MIN_MISSED = 3;
 
+    /** A table waits one interval for its acknowledgement for this many rows. After that, it counts as lost. */
+    private static final int ROWS_PER_WAIT = 250;
+
     private final NodeId id;
     private final Consumer<GroupId> changed;
     /** Empty while the host is silent. */
@@ -30,6 +33,10 @@ final class PeerHost {
     private volatile long heardAtNanos;
     private long version;
     private long acknowledged;
+    private long sentVersion;
+    /** The number of intervals for which the sent table still delays the next one. */
+    private int waits;
+
     private int missed;
     /** True if a heartbeat has arrived since the last one was sent. */
     private boolean answers;
@@ -144,11 +151,23 @@ final class PeerHost {
                 .forEach(changed);
     }
 
-    /** Returns the next heartbeat for this host. A silent host gets no table, because it may never answer. */
+    /** Ends the wait for a table, which the previous connection may have lost. */
+    synchronized void connected() {
+        waits = 0;
+    }
+
+    /**
+     * Returns the next heartbeat for this host. A silent host gets no table, because it may never answer. Only one
+     * large table is in flight: a backlog of tables would delay all votes beyond their timeout.
+     */
     synchronized HostHeartbeat next(NodeId self, NodeId host, long ownVersion, Supplier<Map<Long, GroupRow>> ownTable) {
-        boolean needsTable = (answers || version != 0) && acknowledged != ownVersion;
+        waits = acknowledged == sentVersion ? 0 : Math.max(0, waits - 1);
+        boolean needsTable = waits == 0 && (answers || version != 0) && acknowledged != ownVersion;
+        Map<Long, GroupRow> rows = needsTable ? ownTable.get() : null;
+        sentVersion = waits == 0 ? ownVersion : sentVersion;
+        waits = rows == null ? waits : rows.size() / ROWS_PER_WAIT;
         answers = false;
         awaitsAnswer = false;
-        return new HostHeartbeat(self, host, ownVersion, version, needsTable ? ownTable.get() : null);
+        return new HostHeartbeat(self, host, sentVersion, version, rows);
     }
 }

@@ -1,0 +1,97 @@
+package io.jangada.node.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.GroupId;
+import io.jangada.core.message.GroupRow;
+import io.jangada.core.message.HostHeartbeat;
+import io.jangada.core.model.NodeId;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Simulates the heartbeats of two hosts with 10,000 groups. The unit of time is one heartbeat interval. */
+class TableBacklogTest {
+    private static final NodeId ONE = NodeId.of(1);
+    private static final NodeId TWO = NodeId.of(2);
+    private static final int TIMEOUT = 10;
+
+    private final PeerHost sender = new PeerHost(TWO, group -> {});
+    private final PeerHost receiver = new PeerHost(ONE, group -> {});
+    private final Queue<HostHeartbeat> link = new ArrayDeque<>();
+    private long version = 1;
+    private long now;
+
+    private Map<Long, GroupRow> table() {
+        Map<Long, GroupRow> table = new HashMap<>();
+        GroupRow row = new GroupRow(7, true, version, ONE);
+        for (long group = 1; group <= 10_000; group++) {
+            table.put(group, row);
+        }
+        return table;
+    }
+
+    /** Runs one interval, in which the link carries at most this many tables. */
+    private void interval(int tables) {
+        receiver.expire(TIMEOUT, ++now);
+        sender.received(receiver.next(TWO, ONE, 1, Map::of), now);
+        link.add(sender.next(ONE, TWO, version, this::table));
+        for (int left = tables; !link.isEmpty() && (link.element().table() == null || left-- > 0); ) {
+            receiver.received(link.remove(), now);
+        }
+    }
+
+    private void assertCurrent() {
+        assertThat(receiver.row(new GroupId(1))).isEqualTo(new GroupRow(7, true, version, ONE));
+    }
+
+    /** Votes use the same link, so a growing backlog would let every election time out. */
+    @Test
+    void aSlowLinkThatLosesMessagesGetsNoBacklogAndTheLastTable() {
+        for (int seed = 1; seed <= 10; seed++) {
+            Random random = new Random(seed);
+            int intervalsPerTable = 2 + random.nextInt(2 * TIMEOUT);
+            for (int i = 0; i < 200; i++) {
+                version += random.nextInt(2);
+                interval(i % intervalsPerTable == 0 ? 1 : 0);
+                assertThat(link.stream().filter(sent -> sent.table() != null).count())
+                        .as("waiting tables with seed %d", seed)
+                        .isLessThanOrEqualTo(2);
+                link.removeIf(lost -> random.nextInt(50) == 0);
+            }
+            for (int i = 0; i < 5 * TIMEOUT; i++) {
+                interval(1);
+            }
+            assertCurrent();
+        }
+    }
+
+    @Test
+    void anAcknowledgedTableDoesNotDelayTheNextOne() {
+        for (; version < 5; version++) {
+            interval(1);
+            assertCurrent();
+        }
+    }
+
+    @Test
+    void heartbeatsKeepTheContactWhileTheAcknowledgementIsLate() {
+        interval(1);
+        for (int i = 0; i < 2 * TIMEOUT; i++) {
+            receiver.received(sender.next(ONE, TWO, ++version, this::table), ++now);
+            assertThat(receiver.heardAtNanos()).isEqualTo(now);
+        }
+    }
+
+    @Test
+    void aNewConnectionGetsTheLostTableAtOnce() {
+        interval(0);
+        link.clear();
+        sender.connected();
+        interval(1);
+        assertCurrent();
+    }
+}
