@@ -5,6 +5,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.api.internal.ChunkStream;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.SnapshotRequest;
 import io.jangada.etcd.rpc.SnapshotResponse;
@@ -12,7 +13,6 @@ import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.data.BrokenTransferException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.BlockingQueue;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A backup that a server sends. The stream requests the next message after it has read the previous one, so a slow disk
  * needs no more memory. Not thread-safe.
  */
-public final class BackupStream extends InputStream {
+public final class BackupStream extends ChunkStream {
     private final ServerEndpoint endpoint;
     private final ClientCall<SnapshotRequest, SnapshotResponse> call;
     private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
@@ -63,38 +63,21 @@ public final class BackupStream extends InputStream {
     }
 
     @Override
-    public int read() throws IOException {
-        return advance() ? blob.get() & 0xff : -1;
-    }
-
-    @Override
-    public int read(byte[] target, int from, int length) throws IOException {
-        if (length == 0) {
-            return 0;
-        }
-        if (!advance()) {
-            return -1;
-        }
-        int count = Math.min(length, blob.remaining());
-        blob.get(target, from, count);
-        return count;
-    }
-
-    private boolean advance() throws IOException {
+    protected @Nullable ByteBuffer next() throws IOException {
         while (!blob.hasRemaining()) {
             if (end == null) {
                 receive();
             }
             if (end != null) {
                 if (end.isOk()) {
-                    return false;
+                    return null;
                 }
                 throw new BrokenTransferException(
                         "The backup from " + endpoint + " broke off: " + reason(end.asRuntimeException()),
                         end.asRuntimeException());
             }
         }
-        return true;
+        return blob;
     }
 
     private void receive() throws InterruptedIOException {
