@@ -94,4 +94,22 @@ class TableBacklogTest {
         interval(1);
         assertCurrent();
     }
+
+    @Test
+    void aSmallTableIsRepeatedInEachInterval() {
+        interval(1);
+        sender.received(receiver.next(TWO, ONE, 1, Map::of), now);
+        for (int i = 0; i < 3; i++) {
+            assertThat(sender.next(ONE, TWO, 2, Map::of).table()).isNotNull();
+        }
+    }
+
+    /** The first version of a run is random, so it can be lower than the last version of the previous run. */
+    @Test
+    void anAcknowledgementForThePreviousRunDoesNotEndTheWait() {
+        receiver.received(new HostHeartbeat(ONE, TWO, 1_000, 0, Map.of()), now);
+        interval(0);
+        interval(0);
+        assertThat(link.stream().filter(sent -> sent.table() != null).count()).isEqualTo(1);
+    }
 }
