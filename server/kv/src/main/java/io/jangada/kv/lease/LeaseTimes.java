@@ -146,7 +146,7 @@ public final class LeaseTimes {
     }
 
     /** Returns a lease, or null if there is none with this ID. */
-    public synchronized @Nullable Lease find(Long id) {
+    public synchronized @Nullable Lease find(long id) {
         Countdown countdown = countdowns.get(id);
         return countdown == null ? null : countdown.lease;
     }

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,7 @@ public final class ApplyBatch implements AutoCloseable {
     private final Draft draft;
     private final Overlay overlay;
     private final Map<Long, Lease> leases = new LinkedHashMap<>();
-    private final Function<Long, @Nullable Lease> knownLeases;
+    private final LongFunction<@Nullable Lease> knownLeases;
     private Meta meta;
     private AuthState auth;
     private List<Alarm> alarms;
@@ -56,7 +57,7 @@ public final class ApplyBatch implements AutoCloseable {
      *
      * @param knownLeases returns a lease of that view, or null
      */
-    public ApplyBatch(View state, AuthState auth, List<Alarm> alarms, Function<Long, @Nullable Lease> knownLeases) {
+    public ApplyBatch(View state, AuthState auth, List<Alarm> alarms, LongFunction<@Nullable Lease> knownLeases) {
         this.knownLeases = knownLeases;
         this.state = state;
         this.draft = new Draft(state);

@@ -192,11 +192,11 @@ class LeaseServiceTest {
     @Test
     void aRenewalIsRepeatedWhileItsOwnerWaits() throws InterruptedException {
         grant(7, 30);
-        Lease granted = port.store().leases().find(7L);
+        Lease granted = port.store().leases().find(7);
         port.node().hangNext();
         renew(7);
         assertThat(renewed.end()).isEqualTo("UNAVAILABLE etcdserver: request timed out");
-        assertThat(port.store().leases().find(7L)).isNotNull().isNotEqualTo(granted);
+        assertThat(port.store().leases().find(7)).isNotNull().isNotEqualTo(granted);
     }
 
     /** Older members would stop at a command for leases. */
