@@ -287,6 +287,13 @@ public final class HostHeartbeats extends SignalledWorker implements MessageRece
 
     @Override
     public void peerConnected(NodeId peer, long incarnation) {
-        Optional.ofNullable(peers.get(peer)).ifPresent(PeerHost::connected);
+        Optional.ofNullable(peers.get(peer)).ifPresent(PeerHost::endWait);
+    }
+
+    @Override
+    public void notSent(Message message) {
+        if (ExtensionCodec.decode(message) instanceof HostHeartbeat lost && lost.table() != null) {
+            Optional.ofNullable(peers.get(lost.to())).ifPresent(PeerHost::endWait);
+        }
     }
 }

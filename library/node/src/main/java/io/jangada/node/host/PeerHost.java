@@ -111,6 +111,7 @@ final class PeerHost {
     /** Discards the table if the host is silent. Called once for each heartbeat interval. */
     synchronized void expire(long timeoutNanos, long nowNanos) {
         if (version != 0 && ++missed >= MIN_MISSED && nowNanos - heardAtNanos >= timeoutNanos) {
+            endWait();
             replace(0, Map.of());
         }
     }
@@ -151,8 +152,8 @@ final class PeerHost {
                 .forEach(changed);
     }
 
-    /** Ends the wait for a table, which the previous connection may have lost. */
-    synchronized void connected() {
+    /** Ends the wait for the sent table, because its acknowledgement may never arrive. */
+    synchronized void endWait() {
         waits = 0;
     }
 

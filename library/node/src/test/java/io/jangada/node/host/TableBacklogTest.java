@@ -3,12 +3,15 @@ package io.jangada.node.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.config.Timing;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.NoPeers;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -87,15 +90,6 @@ class TableBacklogTest {
     }
 
     @Test
-    void aNewConnectionGetsTheLostTableAtOnce() {
-        interval(0);
-        link.clear();
-        sender.connected();
-        interval(1);
-        assertCurrent();
-    }
-
-    @Test
     void aSmallTableIsRepeatedInEachInterval() {
         interval(1);
         sender.received(receiver.next(TWO, ONE, 1, Map::of), now);
@@ -111,5 +105,31 @@ class TableBacklogTest {
         interval(0);
         interval(0);
         assertThat(link.stream().filter(sent -> sent.table() != null).count()).isEqualTo(1);
+    }
+
+    /** The leaders of a host that receives nothing step down, so its heartbeats must not confirm the old rows. */
+    @Test
+    void aSilentReceiverEndsTheWait() {
+        sender.received(new HostHeartbeat(TWO, ONE, 1, 0, Map.of()), now);
+        interval(1);
+        for (int i = 0; i < TIMEOUT; i++) {
+            sender.expire(TIMEOUT, ++now);
+        }
+        assertThat(sender.next(ONE, TWO, 2, this::table).version()).isEqualTo(2);
+    }
+
+    @Test
+    void aTableThatTheTransportHasLostIsRepeatedAtOnce() {
+        HostedGroups groups = new HostedGroups(() -> 0);
+        HostHeartbeats host = new HostHeartbeats(ONE, new NoPeers(), Timing.DEFAULT, () -> 0, groups, 1);
+        host.receive(new HostHeartbeat(TWO, ONE, 1, 0, Map.of()));
+        PeerHost peer = Objects.requireNonNull(host.peer(TWO));
+
+        host.notSent(peer.next(ONE, TWO, 1, this::table));
+        assertThat(peer.next(ONE, TWO, 1, this::table).table()).isNotNull();
+        host.notSent(peer.next(ONE, TWO, 1, this::table));
+        assertThat(peer.next(ONE, TWO, 1, this::table).table()).isNull();
+        host.peerConnected(TWO, 1);
+        assertThat(peer.next(ONE, TWO, 1, this::table).table()).isNotNull();
     }
 }
