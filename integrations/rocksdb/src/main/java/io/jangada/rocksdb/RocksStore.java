@@ -119,13 +119,17 @@ public final class RocksStore implements AutoCloseable {
                     FolderTree.delete(each);
                 }
             }
-            NativeCode.load("RocksDB", copy -> NativeLibraryLoader.getInstance().loadLibrary(copy.toString()), home);
-            RocksDB.loadLibrary();
+            NativeCode.load("RocksDB", RocksStore::loadLibrary, home);
             return new RocksStore(home, lock, memoryBytes);
         } catch (Throwable e) {
             lock.close();
             throw e;
         }
+    }
+
+    private static void loadLibrary(Path folder) throws IOException {
+        NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
+        RocksDB.loadLibrary();
     }
 
     private static FolderLock lock(Path folder) throws IOException {

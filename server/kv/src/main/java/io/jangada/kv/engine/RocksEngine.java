@@ -39,14 +39,15 @@ public final class RocksEngine implements Engine {
     /** Loads the native library early. If that fails, {@link #open} tries again and reports the reason. */
     public static void preload() {
         try {
-            loadLibrary();
+            NativeCode.load("RocksDB", RocksEngine::loadLibrary);
         } catch (IOException e) {
             // The folder of the store may allow it.
         }
     }
 
-    private static void loadLibrary(Path... preferred) throws IOException {
-        NativeCode.load("RocksDB", copy -> NativeLibraryLoader.getInstance().loadLibrary(copy.toString()), preferred);
+    /** Both steps need the lock of {@link NativeCode}: RocksDB's own wait fails after an interrupt or a timeout. */
+    private static void loadLibrary(Path folder) throws IOException {
+        NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
         RocksDB.loadLibrary();
     }
 
@@ -58,7 +59,7 @@ public final class RocksEngine implements Engine {
         if (damage != null) {
             throw new DamagedStoreException(RocksDatabase.damaged(home.database(newest), damage), null);
         }
-        loadLibrary(folder);
+        NativeCode.load("RocksDB", RocksEngine::loadLibrary, folder);
         RocksEngine engine = new RocksEngine(home, newest);
         try {
             home.removeAllBut(engine.number);
