@@ -111,7 +111,7 @@ add_server_options() {
     tune_compiler
   fi
   # The malloc of glibc keeps the memory that RocksDB and the compiler have freed.
-  if can_trim; then add_defaults -XX:TrimNativeHeapInterval=10000; fi
+  if can_trim; then add_defaults -XX:TrimNativeHeapInterval=3000; fi
   if ((memory < 1024)); then
     # Each thread and each arena of malloc keeps memory, and their numbers grow with the processors.
     (($(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 0) <= 2)) || add_defaults -XX:ActiveProcessorCount=2

@@ -19,12 +19,12 @@ import org.rocksdb.Options;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 
 /**
- * The options of RocksDB. The native memory of one store is at most a ninth of the heap, and at most 96 MiB: a third
+ * The options of RocksDB. The native memory of one store is at most a ninth of the heap, and at most 48 MiB: a third
  * for a cache of its tables, and the rest for two memory tables.
  */
 final class RocksTuning implements AutoCloseable {
     private static final long THIRD_BYTES =
-            Math.max(2L << 20, Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 28));
+            Math.max(2L << 20, Math.min(16L << 20, Runtime.getRuntime().maxMemory() / 28));
 
     private static final long TABLE_BYTES = 16L << 20;
     static final long MEMORY_TABLE_BYTES = THIRD_BYTES;
