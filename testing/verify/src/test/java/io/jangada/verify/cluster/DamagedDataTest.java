@@ -53,6 +53,7 @@ final class DamagedDataTest {
             int leader = cluster.awaitLeader(channels, LIMIT);
             int victim = (leader + 1) % 3;
             ServerNode node = cluster.nodes().get(victim);
+            awaitSnapshotsOfFiles(cluster, operator, leader);
             put(operator, leader, 0);
 
             // The snapshot has its own copy of the manifest, so it is intact.
@@ -105,6 +106,7 @@ final class DamagedDataTest {
         try (RealCluster cluster = RealCluster.start(1, 0, folder, SMALL_LOG);
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
             Operator operator = new Operator(cluster, channels);
+            awaitSnapshotsOfFiles(cluster, operator, 0);
             put(operator, 0, 0);
             ServerNode node = cluster.nodes().get(0);
             Waiting.until("a table file in the store", LIMIT, () -> hasTable(cluster.storeOf(0)), cluster::logs);
@@ -128,6 +130,18 @@ final class DamagedDataTest {
             node.start();
             awaitKeys(cluster, channels, 0, BATCH);
         }
+    }
+
+    /** In the first second of a cluster, a snapshot is a copy, which survives damage to the files of the store. */
+    private static void awaitSnapshotsOfFiles(RealCluster cluster, Operator operator, int leader) {
+        Waiting.until(
+                "a snapshot of files on each member",
+                LIMIT,
+                () -> {
+                    operator.put(leader, "key-0-0", "first");
+                    return cluster.nodes().stream().allMatch(node -> node.log().contains("bytes are new"));
+                },
+                cluster::logs);
     }
 
     private void put(Operator operator, int node, int round) {
