@@ -8,6 +8,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.node.SimNode;
 import io.jangada.testkit.sim.world.AnnouncedVersion;
+import io.jangada.testkit.sim.world.GroupRecognition;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -93,25 +94,13 @@ final class MembershipChangeGenerator {
     private List<NodeId> outside(Membership membership) {
         List<NodeId> outside = new ArrayList<>();
         for (SimNode node : nodes) {
-            if (!node.isWiped() && !membership.isMember(node.id()) && !refuses(node.lastMembership(), membership)) {
+            if (!node.isWiped()
+                    && !membership.isMember(node.id())
+                    && !GroupRecognition.looksForeign(node.lastMembership(), membership)) {
                 outside.add(node.id());
             }
         }
         return outside;
-    }
-
-    /** A node that was removed before it had the identity of its group may not recognize it, and needs a new folder. */
-    private static boolean refuses(Membership known, Membership current) {
-        if (known.identity() != 0) {
-            return current.identity() != known.identity();
-        }
-        List<NodeId> identified = known.members().stream()
-                .filter(node -> known.infoOf(node).incarnation() != 0)
-                .toList();
-        return !identified.isEmpty()
-                && identified.stream()
-                        .noneMatch(node -> known.infoOf(node).incarnation()
-                                == current.infoOf(node).incarnation());
     }
 
     private MembershipStep joining(NodeId node, Membership membership) {

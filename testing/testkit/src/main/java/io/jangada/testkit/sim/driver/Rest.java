@@ -7,6 +7,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.node.SimClients;
 import io.jangada.testkit.sim.node.SimNode;
+import io.jangada.testkit.sim.world.GroupRecognition;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.util.HashSet;
 import java.util.List;
@@ -86,9 +87,11 @@ final class Rest implements Ending.Phase {
             return leaders.size() + " nodes lead";
         }
         for (SimNode member : quorums.members()) {
-            if (member.isWiped()) {
+            if (member.isWiped()
+                    || GroupRecognition.needsReplacement(
+                            member.id(), member.lastMembership(), membership.membership())) {
                 operator.remove(leaders.get(0), member.id());
-                return "node " + member.id() + ", which has lost its data, is still a member";
+                return "node " + member.id() + ", which needs a new folder, is still a member";
             }
         }
         if (membership.membership().isJoint()
