@@ -3,13 +3,13 @@ package io.jangada.storage.inspect;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.disk.ForwardingDisk;
-import io.jangada.storage.disk.ForwardingFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A disk that ignores all changes. So the code that recovers a log can analyze a folder without modifying it. Written
@@ -24,13 +24,13 @@ public final class ReadOnlyDisk extends ForwardingDisk {
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return created.contains(name) ? new EmptyFile() : new ReadOnlyFile(super.open(name));
+        return new ReadOnlyFile(created.contains(name) ? null : super.open(name));
     }
 
     @Override
     public DiskFile create(String name) {
         created.add(name);
-        return new EmptyFile();
+        return new ReadOnlyFile(null);
     }
 
     @Override
@@ -60,38 +60,20 @@ public final class ReadOnlyDisk extends ForwardingDisk {
         return lockUnchanged(name);
     }
 
-    /** An existing file. */
-    private static final class ReadOnlyFile extends ForwardingFile {
-        ReadOnlyFile(DiskFile file) {
-            super(file);
+    /**
+     * A file that ignores all changes.
+     *
+     * @param existing the real file; null for a new file, which is empty
+     */
+    private record ReadOnlyFile(@Nullable DiskFile existing) implements DiskFile {
+        @Override
+        public long size() throws IOException {
+            return existing == null ? 0 : existing.size();
         }
 
         @Override
-        public void write(ByteBuffer source, long position) {
-            source.position(source.limit());
-        }
-
-        @Override
-        public void force(boolean metadata) {
-            // nothing to sync
-        }
-
-        @Override
-        public void truncate(long size) {
-            // ignored
-        }
-    }
-
-    /** A new file, which does not really exist. */
-    private static final class EmptyFile implements DiskFile {
-        @Override
-        public long size() {
-            return 0;
-        }
-
-        @Override
-        public int read(ByteBuffer target, long position) {
-            return 0;
+        public int read(ByteBuffer target, long position) throws IOException {
+            return existing == null ? 0 : existing.read(target, position);
         }
 
         @Override
@@ -110,8 +92,10 @@ public final class ReadOnlyDisk extends ForwardingDisk {
         }
 
         @Override
-        public void close() {
-            // nothing to close
+        public void close() throws IOException {
+            if (existing != null) {
+                existing.close();
+            }
         }
     }
 }

@@ -24,21 +24,14 @@ final class PartReader implements Closeable {
     /** Returns the content of this chunk, which is valid until the next call. */
     ByteBuffer chunk(int number) throws IOException {
         window.clear().limit(part.lengthOf(number));
-        if (read(part.positionOf(number)) < window.limit()) {
+        long position = part.positionOf(number);
+        if (SnapshotFormatException.read(file, window, position, location, part.fileName()) < window.limit()) {
             throw damaged(number, "the file ends inside a chunk");
         }
         if (!part.isChunk(number, window.flip())) {
             throw damaged(number, "the checksum of the chunk is wrong");
         }
         return window;
-    }
-
-    private int read(long position) throws CorruptSnapshotException {
-        try {
-            return SnapshotFormatException.read(file, window, position);
-        } catch (SnapshotFormatException e) {
-            throw e.in(location, part.fileName());
-        }
     }
 
     /** Reads content into the target until the target is full or the file ends. */

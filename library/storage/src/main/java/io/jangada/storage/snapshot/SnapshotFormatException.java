@@ -33,6 +33,16 @@ public final class SnapshotFormatException extends IOException {
         }
     }
 
+    /** Reads like the other method, for a file whose folder and name are known. */
+    static int read(DiskFile file, ByteBuffer target, long position, String folder, String name)
+            throws CorruptSnapshotException {
+        try {
+            return read(file, target, position);
+        } catch (SnapshotFormatException e) {
+            throw e.in(folder, name);
+        }
+    }
+
     CorruptSnapshotException in(String folder, String file) {
         CorruptSnapshotException damaged =
                 new CorruptSnapshotException(folder, file, offset, String.valueOf(getMessage()));

@@ -32,7 +32,7 @@ final class SnapshotReader implements Closeable {
         int length = layout.lengthOf(number, snapshot.contentBytes());
         window.clear().limit(SnapshotLayout.CHECKSUM_BYTES + length);
         long position = layout.position(number);
-        if (read(position) < window.limit()) {
+        if (SnapshotFormatException.read(file, window, position, location, snapshot.name()) < window.limit()) {
             throw damaged(position, "the file ends inside a chunk");
         }
         window.position(SnapshotLayout.CHECKSUM_BYTES);
@@ -40,14 +40,6 @@ final class SnapshotReader implements Closeable {
             throw damaged(position, "the checksum of the content is wrong");
         }
         return window;
-    }
-
-    private int read(long position) throws CorruptSnapshotException {
-        try {
-            return SnapshotFormatException.read(file, window, position);
-        } catch (SnapshotFormatException e) {
-            throw e.in(location, snapshot.name());
-        }
     }
 
     /** Returns this part of the content, which must exist completely. */

@@ -12,7 +12,7 @@ import java.security.MessageDigest;
  * Writes a backup in one pass, without knowing its length in advance (docs/internals/formats/snapshot.md describes the
  * format). Keeps one chunk in memory.
  */
-public final class BackupWriter {
+public final class BackupWriter extends ArrayOutput {
     private final OutputStream target;
     private final int headerChecksum;
     private final MessageDigest digest = BackupEnd.digest();
@@ -38,21 +38,13 @@ public final class BackupWriter {
     public static void write(BackupHeader header, Content content, OutputStream target) throws IOException {
         BackupWriter writer = new BackupWriter(target, header);
         writer.put(header.encode().array());
-        content.writeTo(writer.contentStream());
+        content.writeTo(writer);
         writer.end();
         target.flush();
     }
 
-    private OutputStream contentStream() {
-        return new ArrayOutput() {
-            @Override
-            public void write(byte[] bytes, int from, int length) throws IOException {
-                append(bytes, from, length);
-            }
-        };
-    }
-
-    private void append(byte[] bytes, int from, int length) throws IOException {
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
         int at = from;
         int left = length;
         while (left > 0) {

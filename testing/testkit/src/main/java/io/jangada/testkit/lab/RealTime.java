@@ -98,7 +98,7 @@ public final class RealTime implements LabTime {
             }
             first = Thread.currentThread();
         }
-        guarded(() -> {
+        LabEnded.guard(this, () -> {
             body.run();
             completed = true;
         });
@@ -112,18 +112,6 @@ public final class RealTime implements LabTime {
         if (!completed) {
             throw new LabEnded();
         }
-    }
-
-    private @Nullable Throwable guarded(Runnable body) {
-        try {
-            body.run();
-        } catch (LabEnded e) {
-            // Expected at the end of the lab.
-        } catch (RuntimeException | Error e) {
-            fail(e);
-            return e;
-        }
-        return null;
     }
 
     @Override
@@ -142,7 +130,7 @@ public final class RealTime implements LabTime {
     }
 
     private void runThread(Runnable body, CompletableFuture<Boolean> ended) {
-        Throwable thrown = guarded(body);
+        Throwable thrown = LabEnded.guard(this, body);
         if (thrown == null) {
             ended.complete(true);
         } else {
@@ -209,7 +197,7 @@ public final class RealTime implements LabTime {
 
     @Override
     public void hop(Runnable action) {
-        guarded(action);
+        LabEnded.guard(this, action);
     }
 
     @Override

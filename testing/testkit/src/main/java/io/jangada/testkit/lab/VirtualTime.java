@@ -61,7 +61,7 @@ public final class VirtualTime implements LabTime {
 
         private void runThread(Runnable body) {
             awaitTurn();
-            Throwable thrown = closing ? null : guarded(body);
+            Throwable thrown = closing ? null : LabEnded.guard(VirtualTime.this, body);
             over = true;
             alive.remove(this);
             if (thrown == null) {
@@ -87,18 +87,6 @@ public final class VirtualTime implements LabTime {
         public void join() {
             await(ended);
         }
-    }
-
-    private @Nullable Throwable guarded(Runnable body) {
-        try {
-            body.run();
-        } catch (LabEnded e) {
-            // Expected at the end of the lab.
-        } catch (RuntimeException | Error e) {
-            fail(e);
-            return e;
-        }
-        return null;
     }
 
     private void wake(Fiber fiber) {
@@ -197,7 +185,7 @@ public final class VirtualTime implements LabTime {
 
     private void advance() {
         inEvent = true;
-        guarded(() -> {
+        LabEnded.guard(this, () -> {
             if (!scheduler.runNext()) {
                 throw new IllegalStateException("deadlock: all threads of the lab wait, and no event is scheduled");
             }
@@ -216,7 +204,7 @@ public final class VirtualTime implements LabTime {
         Fiber main = new Fiber();
         first = main;
         running = main;
-        guarded(() -> {
+        LabEnded.guard(this, () -> {
             body.run();
             completed = true;
         });
