@@ -1,5 +1,6 @@
 package io.jangada.bench;
 
+import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.FolderTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,8 +31,8 @@ public final class BenchFolder {
             Files.createDirectories(parent);
             return Files.createTempDirectory(parent, "bench-");
         } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "Cannot create a folder for the benchmark. Choose another parent folder with --folder.", e);
+            String failure = FileErrors.explained("Cannot create a folder in " + parent + ": " + e, e);
+            throw new UncheckedIOException(failure + ". You can choose another place with --folder.", e);
         }
     }
 

@@ -61,7 +61,13 @@ public abstract class BenchOptions implements Callable<Integer> {
             System.err.println(failed.getCommandName() + ": " + problem.getMessage());
             return 1;
         });
+        Runtime.getRuntime().addShutdownHook(new Thread(BenchOptions::killServers));
         System.exit(line.execute(args));
+    }
+
+    /** A server does not notice that the benchmark has ended. */
+    private static void killServers() {
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     }
 
     /** Returns the absolute path of the folder on the disk to measure, which exists. */

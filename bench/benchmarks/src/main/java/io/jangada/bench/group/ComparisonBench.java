@@ -189,7 +189,7 @@ public final class ComparisonBench extends ReportCommand {
         tables.addAll(results.tables());
         tables.addAll(measureSizes());
         tables.addAll(measureRoutes());
-        String method = "The systems have three nodes and take turns. Libraries warm up for " + warmUp + " s.";
+        String method = "The systems take turns, by default with three nodes. Libraries warm up for " + warmUp + " s.";
         return new Report("Comparison", facts(method), tables, comparison.charts());
     }
 
