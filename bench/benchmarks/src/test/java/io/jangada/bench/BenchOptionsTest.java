@@ -37,7 +37,7 @@ final class BenchOptionsTest {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classes = System.getProperty("java.class.path");
         Process benchmark = new ProcessBuilder(java, "-cp", classes, Waiting.class.getName()).start();
-        long id = Long.parseLong(benchmark.inputReader().readLine());
+        long id = Long.parseLong(benchmark.inputReader().lines().findFirst().orElseThrow());
         ProcessHandle server = ProcessHandle.of(id).orElseThrow();
         try {
             benchmark.destroy();
