@@ -148,8 +148,12 @@ public final class ClientBudget {
      */
     public synchronized @Nullable Account open(InetAddress address, Executor executor) {
         Holdings ofAddress = addresses.get(address);
+        // Rejected connections stay open for a moment. If they counted, quick retries would never succeed.
+        long spares = spareAccounts.stream()
+                .filter(spare -> spare.address.equals(address))
+                .count();
         if (accounts.size() - spareAccounts.size() >= maxConnections
-                || (ofAddress != null && ofAddress.connections >= maxConnections * 4 / 5)) {
+                || (ofAddress != null && ofAddress.connections - spares >= maxConnections * 4 / 5)) {
             refused(Limit.CONNECTIONS, address);
             return null;
         }

@@ -1,5 +1,6 @@
 package io.jangada.server.net;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.config.ClientListeners;
@@ -73,6 +74,21 @@ class ConnectionLimitTest {
             assertThat(get(other)).isEqualTo("HTTP/1.1 200");
         }
         assertThat(answerAfterClosing()).isEqualTo("HTTP/1.1 200");
+    }
+
+    @Test
+    void rejectedConnectionsDoNotCountAgainstTheirAddress() {
+        ClientBudget budget = new ClientBudget(96 << 10);
+        InetAddress address = InetAddress.getLoopbackAddress();
+        Account first = requireNonNull(budget.open(address, Runnable::run));
+        assertThat(budget.open(address, Runnable::run)).isNotNull();
+        assertThat(budget.open(address, Runnable::run)).isNull();
+        budget.openSpare(address, Runnable::run);
+
+        first.close();
+
+        assertThat(budget.open(address, Runnable::run)).isNotNull();
+        assertThat(budget.open(address, Runnable::run)).isNull();
     }
 
     @Test
