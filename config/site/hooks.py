@@ -14,6 +14,14 @@ CODE_BLOCK = r"^ *```(?s:.*?)^ *```"
 # Matches a code block, or the start (1) and the path (2) of an inline link or of a link definition.
 LINK = re.compile(CODE_BLOCK + r"|(]\(|^\[[^]]+]: )(?!\w+:)([^)#\s]+)", re.M)
 ITEM = re.compile(r" *([*-]|\d+\.) +")
+# The search takes each word of a query as a prefix, so the "a" of "add a member" would find "authentication".
+SEARCH_WORKER = """Worker = class extends Worker {
+  constructor() { super(URL.createObjectURL(new Blob([%s]))) }
+  postMessage({type, data}) {
+    if (typeof data === "string") data = data.replace(/(?<=^| )(an?|i|do|in|on|to) (?=.)/gi, "")
+    super.postMessage({type, data})
+  }
+}"""
 
 
 def read(path):
@@ -109,8 +117,7 @@ def on_post_build(config):
     worker = json.dumps(read(next(site.glob("assets/javascripts/workers/search.*.min.js"))))
     scripts = {
         "search_index.js": "var __index = " + read(site / "search/search_index.json"),
-        "offline.js": "Worker = class extends Worker { constructor() { "
-                      f"super(URL.createObjectURL(new Blob([{worker}]))) }} }}",
+        "offline.js": SEARCH_WORKER % worker,
     }
     for name, script in scripts.items():
         (site / "search" / name).write_text(script, encoding="utf-8")
