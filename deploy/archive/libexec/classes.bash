@@ -73,6 +73,7 @@ class_archive() {
     rm -f "$archive"
     make_archive
   fi
-  [ -s "$archive" ] || fail "Cannot create the class archive $archive. The reason is in $archive.log."
+  # The failed build of an image keeps no files, so the message includes the log.
+  [ -s "$archive" ] || fail "Cannot create the class archive $archive. Java has printed:"$'\n'"$(cat "$archive.log")"
   printf '%s\n' "$archive"
 }

@@ -89,6 +89,20 @@ final class LauncherTest {
     }
 
     @Test
+    void aFailedClassArchivePrintsItsCause() {
+        String libexec = SourceTree.root().resolve("deploy/archive/libexec").toString();
+        String check = """
+                . "$0/java.bash"; . "$0/classes.bash"
+                failing() { echo the cause; return 1; }
+                java=failing java_version=25 java_release= chosen= server_jar=./server.jar options=()
+                find_archive; class_archive
+                """;
+        ChildProcess.Finished finished = run(List.of("bash", "-euc", check, libexec));
+        assertThat(finished.exitCode()).isEqualTo(2);
+        assertThat(finished.output()).contains("Cannot create the class archive", "the cause");
+    }
+
+    @Test
     void aSizeWithoutAUnitIsRejected() throws IOException {
         ChildProcess.Finished finished = server("JANGADA_MEMORY=4096");
         assertThat(finished.exitCode()).isEqualTo(2);
