@@ -28,6 +28,9 @@ import picocli.CommandLine;
 public final class TrainingRun {
     private static final String FREE_PORT = "http://127.0.0.1:0";
 
+    /** Only prevents a hang. The first request loads many classes, which is slow in an emulated build of an image. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
     private TrainingRun() {}
 
     /** Runs the server with its data in the folder {@code args[0]}, which should not exist. */
@@ -38,6 +41,7 @@ public final class TrainingRun {
                 "--data-dir",
                 Path.of(args[0]).toString(),
                 "--snapshot-bytes=1024",
+                "--request-timeout=" + TIMEOUT.toMillis(),
                 "--listen-client-urls",
                 FREE_PORT,
                 "--listen-peer-urls",
@@ -46,7 +50,7 @@ public final class TrainingRun {
                 ServerProcess.configure(null, SettingFlags.of(line), Map.of()).start()) {
             String address = "127.0.0.1:" + server.clientPort();
             KVGrpc.KVBlockingStub client =
-                    ServerEndpoint.parse(address, Duration.ofSeconds(20)).kv();
+                    ServerEndpoint.parse(address, TIMEOUT).kv();
             ByteString key = ByteString.copyFromUtf8("key");
             client.put(PutRequest.newBuilder()
                     .setKey(key)
