@@ -1,6 +1,7 @@
 package io.jangada.server.command;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.jangada.etcd.rpc.ClusterGrpc;
 import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.KVGrpc;
@@ -10,6 +11,7 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.server.JangadaServer;
+import io.jangada.server.client.EndpointConnection;
 import io.jangada.server.client.ServerEndpoint;
 import java.io.IOException;
 import java.net.Proxy;
@@ -49,20 +51,11 @@ public final class TrainingRun {
         try (JangadaServer server =
                 ServerProcess.configure(null, SettingFlags.of(line), Map.of()).start()) {
             String address = "127.0.0.1:" + server.clientPort();
-            KVGrpc.KVBlockingStub client =
-                    ServerEndpoint.parse(address, TIMEOUT).kv();
-            ByteString key = ByteString.copyFromUtf8("key");
-            client.put(PutRequest.newBuilder()
-                    .setKey(key)
-                    .setValue(ByteString.copyFrom(new byte[4_096]))
-                    .build());
-            client.compact(CompactionRequest.newBuilder()
-                    .setRevision(2)
-                    .setPhysical(true)
-                    .build());
-            client.range(RangeRequest.newBuilder().setKey(key).build());
-            MaintenanceGrpc.newBlockingStub(client.getChannel()).status(StatusRequest.getDefaultInstance());
-            ClusterGrpc.newBlockingStub(client.getChannel()).memberList(MemberListRequest.getDefaultInstance());
+            // A shared channel would send pings, which time out on a slow machine.
+            try (EndpointConnection connection =
+                    ServerEndpoint.parse(address, TIMEOUT).connect()) {
+                sendRequests(connection.channel());
+            }
             URI.create("http://" + address + "/version")
                     .toURL()
                     .openConnection(Proxy.NO_PROXY)
@@ -70,5 +63,19 @@ public final class TrainingRun {
                     .close();
         }
         System.exit(ExitCode.OK);
+    }
+
+    private static void sendRequests(Channel channel) {
+        KVGrpc.KVBlockingStub client = KVGrpc.newBlockingStub(channel);
+        ByteString key = ByteString.copyFromUtf8("key");
+        client.put(PutRequest.newBuilder()
+                .setKey(key)
+                .setValue(ByteString.copyFrom(new byte[4_096]))
+                .build());
+        client.compact(
+                CompactionRequest.newBuilder().setRevision(2).setPhysical(true).build());
+        client.range(RangeRequest.newBuilder().setKey(key).build());
+        MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
+        ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.getDefaultInstance());
     }
 }
