@@ -16,12 +16,16 @@ import io.jangada.server.command.ServerCommand;
 import io.jangada.server.command.ServerMain;
 import java.io.PrintWriter;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 
 /** The main class of {@code jangada COMMAND ...}. */
 public final class Main {
     private static final String SERVER = "server";
+    private static final String COMPLETION = "completion";
 
     /** Commands with keys, values or passwords as arguments. There, {@code @home} is text and not a file name. */
     private static final Set<String> KEY_COMMANDS =
@@ -39,14 +43,14 @@ public final class Main {
             ServerMain.prepare();
         }
         LibraryDefaults.set();
-        CommandLine line = configureAtFiles(commandLine(), args);
+        CommandLine line = configureAtFiles(commandLine(args), args);
         line.setOut(new StandardOutput(System.out, CommandRunner.terminalCharset(), StandardOutput.isTerminal()));
         CommandRunner.runAndExit(line, args);
     }
 
     /** Runs one command in this JVM and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
-        CommandLine line = configureAtFiles(commandLine(), args);
+        CommandLine line = configureAtFiles(commandLine(args), args);
         line.setOut(out);
         line.setErr(err);
         return CommandRunner.run(line, args);
@@ -57,47 +61,56 @@ public final class Main {
         return line.setExpandAtFiles(args.length == 0 || !KEY_COMMANDS.contains(args[0]));
     }
 
-    static CommandLine commandLine() {
-        return commandLine(new LabCommand());
+    static CommandLine commandLine(String... args) {
+        return commandLine(new LabCommand(), args);
     }
 
-    static CommandLine commandLine(LabCommand labs) {
+    private static Map<String, Supplier<Object>> commands(LabCommand labs) {
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("dev", DevCommand::new);
+        commands.put(SERVER, ServerCommand::commandLine);
+        commands.put(PodCommand.NAME, PodCommand::new);
+        commands.put("put", PutCommand::new);
+        commands.put("get", GetCommand::new);
+        commands.put("del", DelCommand::new);
+        commands.put("txn", TxnCommand::new);
+        commands.put("watch", WatchCommand::new);
+        commands.put("lease", LeaseCommand::commandLine);
+        commands.put("lock", LockCommand::new);
+        commands.put("elect", ElectCommand::new);
+        commands.put("status", StatusCommand::new);
+        commands.put("usage", UsageCommand::new);
+        commands.put("alarm", AlarmCommand::commandLine);
+        commands.put("compact", CompactCommand::new);
+        commands.put("defrag", DefragCommand::new);
+        commands.put("user", UserCommand::commandLine);
+        commands.put("role", RoleCommand::commandLine);
+        commands.put("auth", AuthCommand::commandLine);
+        commands.put("member", MemberCommand::commandLine);
+        commands.put("transfer", TransferCommand::new);
+        commands.put("recover", RecoverCommand::new);
+        commands.put("snapshot", SnapshotCommand::commandLine);
+        commands.put("backup", BackupCommand::commandLine);
+        commands.put("log", LogCommand::new);
+        commands.put("group", GroupCommand::commandLine);
+        commands.put("host", HostCommand::commandLine);
+        commands.put("certs", CertsCommand::new);
+        commands.put("bench", () -> new CommandLine(new BenchCommand())
+                .addSubcommand("put", new BenchPutCommand())
+                .addSubcommand("watch", new BenchWatchCommand()));
+        commands.put("lab", () -> labs);
+        commands.put(COMPLETION, CompletionCommand::new);
+        return commands;
+    }
+
+    /** Returns the parser for these arguments. It omits the other commands, which would take most of the start. */
+    static CommandLine commandLine(LabCommand labs, String... args) {
+        Map<String, Supplier<Object>> commands = commands(labs);
+        if (args.length > 0 && commands.containsKey(args[0]) && !args[0].equals(COMPLETION)) {
+            commands.keySet().retainAll(Set.of(args[0]));
+        }
         CommandLine line = new CommandLine(new RootCommand());
-        line.addSubcommand("dev", new DevCommand());
-        line.addSubcommand(SERVER, ServerCommand.commandLine());
-        line.addSubcommand(PodCommand.NAME, new PodCommand());
-        line.addSubcommand("put", new PutCommand());
-        line.addSubcommand("get", new GetCommand());
-        line.addSubcommand("del", new DelCommand());
-        line.addSubcommand("txn", new TxnCommand());
-        line.addSubcommand("watch", new WatchCommand());
-        line.addSubcommand("lease", LeaseCommand.commandLine());
-        line.addSubcommand("lock", new LockCommand());
-        line.addSubcommand("elect", new ElectCommand());
-        line.addSubcommand("status", new StatusCommand());
-        line.addSubcommand("usage", new UsageCommand());
-        line.addSubcommand("alarm", AlarmCommand.commandLine());
-        line.addSubcommand("compact", new CompactCommand());
-        line.addSubcommand("defrag", new DefragCommand());
-        line.addSubcommand("user", UserCommand.commandLine());
-        line.addSubcommand("role", RoleCommand.commandLine());
-        line.addSubcommand("auth", AuthCommand.commandLine());
-        line.addSubcommand("member", MemberCommand.commandLine());
-        line.addSubcommand("transfer", new TransferCommand());
-        line.addSubcommand("recover", new RecoverCommand());
-        line.addSubcommand("snapshot", SnapshotCommand.commandLine());
-        line.addSubcommand("backup", BackupCommand.commandLine());
-        line.addSubcommand("log", new LogCommand());
-        line.addSubcommand("group", GroupCommand.commandLine());
-        line.addSubcommand("host", HostCommand.commandLine());
-        line.addSubcommand("certs", new CertsCommand());
-        line.addSubcommand(
-                "bench",
-                new CommandLine(new BenchCommand())
-                        .addSubcommand("put", new BenchPutCommand())
-                        .addSubcommand("watch", new BenchWatchCommand()));
-        line.addSubcommand("lab", labs);
-        line.addSubcommand("completion", new CompletionCommand());
+        commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
         line.registerConverter(ByteString.class, ByteString::copyFromUtf8);
         CommandRunner.configure(line);
         return line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
