@@ -377,7 +377,7 @@ public final class SimDisk implements Disk {
         try {
             startOperation(DiskOperation.WRITE, name);
             long growth = Math.max(0, position + length - file.size());
-            if (growth > 0 && used() + growth > capacityBytes) {
+            if (growth > 0 && capacityBytes != Long.MAX_VALUE && used() + growth > capacityBytes) {
                 throw new IOException("cannot write " + name + " in " + location + ": no space left on device");
             }
         } catch (IOException e) {

@@ -18,7 +18,7 @@ enum LastingFailure {
     ASYMMETRIC_PARTITION,
     /** The disk of the leader completes no further write. */
     HUNG_DISK,
-    /** The disk of a follower has space for about 200 further commands. */
+    /** The disk of a follower has space for about 70 further commands. */
     FULL_DISK,
     /** One sync of a follower fails and loses its data. Later the power of that node fails. */
     FAILED_SYNC,
@@ -149,7 +149,7 @@ enum LastingFailure {
             case PARTIAL_PARTITION -> () -> basic.cutLinks(false);
             case ASYMMETRIC_PARTITION -> () -> basic.cutLinks(true);
             case HUNG_DISK -> () -> group.leader().holdJournal(true);
-            case FULL_DISK -> () -> group.follower().fillDisk(200L * payloadBytes());
+            case FULL_DISK -> () -> group.follower().fillDisk(70L * payloadBytes());
             case FAILED_SYNC -> basic::failSync;
             case UNNOTICED_REMOVAL -> members::removeUnnoticed;
             case RETURN_TO_AN_IDLE_GROUP -> state::returnWhenIdle;

@@ -1,7 +1,5 @@
 package io.jangada.testkit.sim;
 
-import static io.jangada.testkit.sim.CalmGroup.MILLI;
-
 import io.jangada.api.ReadLevel;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.sim.node.ObservedProcess;
@@ -45,7 +43,8 @@ final class SteadyClients {
     }
 
     void start(SimNode node, SimRandom pauses) {
-        world.scheduler().after(pauses.between(20 * MILLI, 80 * MILLI), () -> {
+        long intervalNanos = world.plan().timing().heartbeatIntervalNanos();
+        world.scheduler().after(pauses.between(intervalNanos, 4 * intervalNanos), () -> {
             if (!stopped) {
                 ObservedProcess process = processes.apply(node.id());
                 if (process != null && process.isAlive() && !node.isWitness()) {

@@ -59,7 +59,7 @@ final class ArchiveLoad implements AutoCloseable {
                                 .getRevision();
                 acknowledged.putIfAbsent(revision, System.currentTimeMillis());
                 acknowledgedBy.get(member).putIfAbsent(revision, System.currentTimeMillis());
-                LockSupport.parkNanos(5_000_000);
+                LockSupport.parkNanos(25_000_000);
             } catch (StatusRuntimeException e) {
                 LockSupport.parkNanos(100_000_000);
                 channels.connectAgain(member);

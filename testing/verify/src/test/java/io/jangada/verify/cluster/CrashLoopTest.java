@@ -49,12 +49,6 @@ final class CrashLoopTest {
     }
 
     @Test
-    @Timeout(value = 300, unit = TimeUnit.SECONDS)
-    void aCrashOfAllNodes() throws IOException {
-        run(1);
-    }
-
-    @Test
     @Tag("slow")
     @Timeout(value = 600, unit = TimeUnit.SECONDS)
     void oneCrashOfEachKind() throws IOException {

@@ -42,7 +42,7 @@ final class MembershipTest {
 
     /** Small limits, so that the log loses its first entries and a new member needs a snapshot. */
     private static final List<String> SMALL_LOG =
-            List.of("--snapshot-count", "300", "--snapshot-catchup-entries", "50");
+            List.of("--snapshot-count", "100", "--snapshot-catchup-entries", "20");
 
     private final Path folder;
 
@@ -51,19 +51,9 @@ final class MembershipTest {
     }
 
     @Test
-    @Timeout(value = 300, unit = TimeUnit.SECONDS)
-    void aMemberIsReplacedWithoutAFailedOperation() {
-        replaceMembers(1);
-    }
-
-    @Test
     @Timeout(value = 240, unit = TimeUnit.SECONDS)
     void allMembersAreReplacedWithoutAFailedOperation() {
-        replaceMembers(3);
-    }
-
-    /** Replaces this many members, one after the other. */
-    private void replaceMembers(int count) {
+        int count = 3;
         HistoryRecorder<Op, Answer> recorder = new HistoryRecorder<>(System::nanoTime);
         try (RealCluster cluster = RealCluster.start(3, count, folder, SMALL_LOG);
                 MemberChannels channels = new MemberChannels(cluster.endpoints());

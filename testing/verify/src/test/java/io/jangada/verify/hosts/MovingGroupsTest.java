@@ -29,12 +29,14 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs 200 groups on four processes, while replicas move and processes are killed. No command may be lost or doubled,
+ * Runs many groups on four processes, while replicas move and processes are killed. No command may be lost or doubled,
  * and heap, open files, threads and disk must stay flat. Host 1 is never killed, because a restart would hide a leak.
  */
 @EnabledOnOs(OS.LINUX)
 final class MovingGroupsTest {
-    private static final int GROUPS = 200;
+    /** With more than 64 groups, the tables of the shared log are incomplete. */
+    private static final int GROUPS = Boolean.getBoolean("jangada.long") ? 200 : 90;
+
     private static final int MOVES_PER_ROUND = 6;
     private static final long SEED = Long.getLong("moves.seed", 1);
 

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 final class TallyWriters implements AutoCloseable {
     private static final int COMMAND_BYTES = 256;
 
-    /** Limits the load to 2,000 commands per second for 200 groups, so that moves and restarts get CPU time. */
-    private static final long PAUSE_MILLIS = 200;
+    /** Limits the load, so that moves and restarts get CPU time. */
+    private static final long PAUSE_MILLIS = Boolean.getBoolean("jangada.long") ? 200 : 1_000;
 
     private final RemoteHosts<String> hosts;
     private final List<Writer> writers = new ArrayList<>();

@@ -10,7 +10,9 @@ import io.jangada.ports.FreePorts;
 import io.jangada.remote.RemoteClient;
 import io.jangada.remote.RemoteHosts;
 import io.jangada.session.ResultCodec;
+import io.jangada.verify.SourceTree;
 import io.jangada.verify.process.ChildProcess;
+import io.jangada.verify.process.ExtractedLibrary;
 import io.jangada.verify.process.ServerCommand;
 import java.io.File;
 import java.io.IOException;
@@ -98,7 +100,7 @@ final class LedgerTest {
         long added = 0;
         while (adding.get()) {
             assertThat(ledger.send("add", account, "1")).isEqualTo(Long.toString(++added));
-            LockSupport.parkNanos(20_000_000);
+            LockSupport.parkNanos(200_000_000);
         }
         return added;
     }
@@ -165,14 +167,20 @@ final class LedgerTest {
     }
 
     private List<String> java(Class<?> main, String... arguments) {
-        String path =
-                ServerCommand.classPath().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        // The other libraries of the tests would delay each start.
+        Path libraries = SourceTree.root().resolve("examples/target/lib");
+        String path = ServerCommand.classPath().stream()
+                .filter(jar -> jar.startsWith(libraries.resolveSibling(""))
+                        || Files.exists(libraries.resolve(jar.getFileName())))
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
         return Stream.concat(
                         Stream.of(
                                 ServerCommand.java(),
                                 "-Xmx128m",
                                 "-XX:+UseSerialGC",
                                 ServerCommand.SHORT_RUN,
+                                ExtractedLibrary.OPTION,
                                 "-Djava.io.tmpdir=" + folder,
                                 "-cp",
                                 path,

@@ -9,9 +9,9 @@ import java.nio.file.StandardCopyOption;
 import org.rocksdb.util.Environment;
 
 /** One copy of RocksDB's native library for the servers of all clusters, so that they need not extract it. */
-final class ExtractedLibrary {
+public final class ExtractedLibrary {
     /** The Java option with which a server finds the copy. */
-    static final String OPTION = "-Djava.library.path=" + extract();
+    public static final String OPTION = "-Djava.library.path=" + extract();
 
     private ExtractedLibrary() {}
 

@@ -41,7 +41,7 @@ public final class IntactLog {
         this.node = node;
         this.disk = disk;
         this.world = world;
-        this.segment = Collections.max(segments());
+        this.segment = Collections.max(segments(disk.logFolder().list()));
         ByteBuffer bytes = ByteBuffer.wrap(disk.logFolder().contents(segment));
         for (int at = FIRST_RECORD_AT; at < bytes.limit(); at += BLOCK_BYTES) {
             if (isIntact(bytes, at) && (bytes.getInt(at + FLAGS_AT) & TABLE_FLAG) != 0) {
@@ -81,7 +81,10 @@ public final class IntactLog {
             return;
         }
         try {
-            for (String file : segments()) {
+            // A log without snapshots has hundreds of segments, and only the last ones change.
+            List<String> files = disk.logFolder().list();
+            int found = Collections.binarySearch(files, segment);
+            for (String file : segments(files.subList(found < 0 ? -found - 1 : found, files.size()))) {
                 if (file.compareTo(segment) > 0) {
                     segment = file;
                     checkedAt = FIRST_RECORD_AT;
@@ -124,10 +127,8 @@ public final class IntactLog {
         return (offset + unit - 1) / unit * unit;
     }
 
-    private List<String> segments() {
-        return disk.logFolder().list().stream()
-                .filter(file -> file.endsWith(".log"))
-                .toList();
+    private static List<String> segments(List<String> files) {
+        return files.stream().filter(file -> file.endsWith(".log")).toList();
     }
 
     private static void report(NodeId node, String finding, SimWorld world) {
