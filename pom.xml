@@ -19,7 +19,7 @@
 
   <modules>
     <module>bom</module>
-    <module>testing/ports</module>
+    <module>testing/support</module>
     <module>library/core</module>
     <module>library/api</module>
     <module>library/node</module>
@@ -95,12 +95,19 @@
     <jangada.excluded.tags>slow | release | long</jangada.excluded.tags>
     <!-- True in the profile `long`: some tests then repeat their random runs more often. -->
     <jangada.long>false</jangada.long>
+    <!-- Whether `mvn verify` skips the archives and the private copies of jangada-embedded. Other goals never do. -->
+    <jangada.verify.only.tests>true</jangada.verify.only.tests>
+    <!-- Scales the number of seeds of all random tests. CI runs 100 percent. -->
+    <jangada.seeds.percent>10</jangada.seeds.percent>
+    <!-- The output of tests is in target/surefire-reports. The console has the failures and the totals of each module. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
     <!-- The JVMs that run the test classes of a module side by side. -->
     <jangada.test.forks>1</jangada.test.forks>
     <jangada.test.args></jangada.test.args>
     <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options"</jangada.test.jit>
-    <!-- Type and null checks. They take longer than the compilation itself, so only the profiles `release-tests` and `long` check tests too. -->
-    <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF -Xep:FutureReturnValueIgnored:OFF</jangada.checks>
+    <!-- The type and null checks of the profile `ci`. They take longer than the compilation, so only `release-tests` extends them to tests. -->
+    <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(lint/)?generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF -Xep:FutureReturnValueIgnored:OFF</jangada.checks>
     <jangada.test.checks>-parameters</jangada.test.checks>
     <!-- What Spotless does: `check` fails the build, `apply` (profile `format`) repairs the sources. -->
     <jangada.format>check</jangada.format>
@@ -385,50 +392,13 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
-            <showWarnings>true</showWarnings>
-            <showDeprecation>true</showDeprecation>
+            <showWarnings>false</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic,-classfile</arg>
-              <arg>-Werror</arg>
-              <!-- Errors that would stop the Javadoc of the profile "release". -->
-              <arg>-Xdoclint:all,-missing</arg>
               <arg>-parameters</arg>
               <!-- Otherwise, the JVM generates classes for each concatenation, which delays the start. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${jangada.checks}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${jangada.test.checks}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -441,6 +411,7 @@
             <excludedGroups>${jangada.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <jangada.long>${jangada.long}</jangada.long>
+              <jangada.seeds.percent>${jangada.seeds.percent}</jangada.seeds.percent>
               <jangada.password.rounds>5000</jangada.password.rounds>
             </systemPropertyVariables>
             <environmentVariables>
@@ -452,121 +423,61 @@
             </includes>
           </configuration>
         </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>2.46.1</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>src/main/java/**/*.java</include>
+                <include>src/test/java/**/*.java</include>
+              </includes>
+              <palantirJavaFormat>
+                <version>${palantir-format.version}</version>
+                <formatJavadoc>true</formatJavadoc>
+              </palantirJavaFormat>
+              <importOrder/>
+              <trimTrailingWhitespace/>
+              <endWithNewline/>
+            </java>
+            <upToDateChecking>
+              <enabled>true</enabled>
+            </upToDateChecking>
+          </configuration>
+          <executions>
+            <execution>
+              <id>format</id>
+              <phase>process-sources</phase>
+              <goals>
+                <goal>${jangada.format}</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <!-- A profile cannot depend on the goal. Without a match, the property keeps the text, which counts as false. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.1</version>
+          <executions>
+            <execution>
+              <id>archives-on-request</id>
+              <goals>
+                <goal>regex-property</goal>
+              </goals>
+              <configuration>
+                <name>jangada.only.tests</name>
+                <value>goals ${session.goals}</value>
+                <regex>goals \[(clean, )?verify]</regex>
+                <replacement>${jangada.verify.only.tests}</replacement>
+                <failIfNoMatch>false</failIfNoMatch>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <id>house-rules</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>[3.8.6,)</version>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <banDuplicatePomDependencyVersions/>
-                <requirePluginVersions>
-                  <unCheckedPluginList>org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList>
-                </requirePluginVersions>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.46.1</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/main/java/**/*.java</include>
-              <include>src/test/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat>
-              <version>${palantir-format.version}</version>
-              <formatJavadoc>true</formatJavadoc>
-            </palantirJavaFormat>
-            <importOrder/>
-            <trimTrailingWhitespace/>
-            <endWithNewline/>
-          </java>
-          <upToDateChecking>
-            <enabled>true</enabled>
-          </upToDateChecking>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>${jangada.format}</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>10.26.1</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <id>limits-main</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle.xml</configLocation>
-              <propertyExpansion>jangada.file.lines=${jangada.main.lines}</propertyExpansion>
-              <sourceDirectories>
-                <sourceDirectory>${project.basedir}/src/main/java</sourceDirectory>
-              </sourceDirectories>
-              <excludes>**/module-info.java</excludes>
-              <consoleOutput>true</consoleOutput>
-              <violationSeverity>warning</violationSeverity>
-            </configuration>
-          </execution>
-          <execution>
-            <id>limits-tests</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle.xml</configLocation>
-              <propertyExpansion>jangada.file.lines=${jangada.test.lines}</propertyExpansion>
-              <sourceDirectories>
-                <sourceDirectory>${project.basedir}/src/test/java</sourceDirectory>
-              </sourceDirectories>
-              <excludes>**/module-info.java</excludes>
-              <consoleOutput>true</consoleOutput>
-              <violationSeverity>warning</violationSeverity>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
@@ -575,12 +486,22 @@
       <id>format</id>
       <properties>
         <jangada.format>apply</jangada.format>
-        <checkstyle.skip>true</checkstyle.skip>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Adds sources, Javadoc, lists of all dependencies and (in bom/pom.xml) signatures. See CONTRIBUTING.md. -->
       <id>release</id>
+      <properties>
+        <jangada.verify.only.tests>false</jangada.verify.only.tests>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -633,7 +554,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- Tests that the option "-Dtest" names run even if they have the tag `slow` or `release`. -->
+      <!-- Tests that the option "-Dtest" names run even if they have the tag `slow` or `release`, with all seeds and their output. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -642,17 +563,193 @@
       </activation>
       <properties>
         <jangada.excluded.tags>long</jangada.excluded.tags>
+        <jangada.verify.only.tests>false</jangada.verify.only.tests>
+        <jangada.seeds.percent>100</jangada.seeds.percent>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
-      <!-- Adds the slow tests: mvn -Pci verify -->
+      <!-- Adds the formatter, the linters, the null checks, the slow tests, all seeds and the archives: mvn -Pci verify -->
       <id>ci</id>
       <properties>
         <jangada.excluded.tags>release | long</jangada.excluded.tags>
+        <jangada.verify.only.tests>false</jangada.verify.only.tests>
+        <jangada.seeds.percent>100</jangada.seeds.percent>
+        <surefire.printSummary>true</surefire.printSummary>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <showWarnings>true</showWarnings>
+                <showDeprecation>true</showDeprecation>
+                <compilerArgs combine.children="append">
+                  <arg>-Xlint:all,-processing,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic,-classfile</arg>
+                  <arg>-Werror</arg>
+                  <!-- Errors that would stop the Javadoc of the profile "release". -->
+                  <arg>-Xdoclint:all,-missing</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>${jangada.checks}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>${jangada.test.checks}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <!-- The compiler skips current classes, and with them all checks, even if an unchecked build has written them. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <id>house-rules</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8.6,)</version>
+                    </requireMavenVersion>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <banDuplicatePomDependencyVersions/>
+                    <requirePluginVersions>
+                      <unCheckedPluginList>org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList>
+                    </requirePluginVersions>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <dependencies>
+              <dependency>
+                <groupId>com.puppycrawl.tools</groupId>
+                <artifactId>checkstyle</artifactId>
+                <version>10.26.1</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>limits-main</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle.xml</configLocation>
+                  <propertyExpansion>jangada.file.lines=${jangada.main.lines}</propertyExpansion>
+                  <sourceDirectories>
+                    <sourceDirectory>${project.basedir}/src/main/java</sourceDirectory>
+                  </sourceDirectories>
+                  <excludes>**/module-info.java</excludes>
+                  <consoleOutput>true</consoleOutput>
+                  <violationSeverity>warning</violationSeverity>
+                </configuration>
+              </execution>
+              <execution>
+                <id>limits-tests</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle.xml</configLocation>
+                  <propertyExpansion>jangada.file.lines=${jangada.test.lines}</propertyExpansion>
+                  <cacheFile>${project.build.directory}/checkstyle-cache-of-tests</cacheFile>
+                  <sourceDirectories>
+                    <sourceDirectory>${project.basedir}/src/test/java</sourceDirectory>
+                  </sourceDirectories>
+                  <excludes>**/module-info.java</excludes>
+                  <consoleOutput>true</consoleOutput>
+                  <violationSeverity>warning</violationSeverity>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
-      <!-- Only the tests with the tag `release`, and the type and null checks of all tests. See .ci/release. -->
+      <!-- For .ci/lint. Only checked builds write to this folder, so its classes stay for the next run. -->
+      <id>lint-folder</id>
+      <properties>
+        <maven.clean.skip>true</maven.clean.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/lint</directory>
+      </build>
+    </profile>
+    <profile>
+      <!-- Only the tests with the tag `release`, and the type and null checks of all tests: mvn -Pci,release-tests verify -->
       <id>release-tests</id>
       <properties>
         <jangada.excluded.tags>!release | long</jangada.excluded.tags>
@@ -666,7 +763,10 @@
         <jangada.excluded.tags></jangada.excluded.tags>
         <jangada.long>true</jangada.long>
         <jangada.test.jit></jangada.test.jit>
-        <jangada.test.checks>${jangada.checks}</jangada.test.checks>
+        <jangada.verify.only.tests>false</jangada.verify.only.tests>
+        <jangada.seeds.percent>100</jangada.seeds.percent>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
   </profiles>

@@ -18,7 +18,7 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <jangada.archives.skip>false</jangada.archives.skip>
+    <jangada.archives.skip>${jangada.only.tests}</jangada.archives.skip>
     <!-- The JDK whose Java one archive includes. -->
     <jangada.runtime>${java.home}</jangada.runtime>
     <!-- Debian requires this field. The profile `release` rejects the placeholder. -->
@@ -35,6 +35,10 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>

@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
-      <artifactId>jangada-test-ports</artifactId>
+      <artifactId>jangada-test-support</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

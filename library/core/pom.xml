@@ -14,11 +14,6 @@
   <name>Jangada core</name>
   <description>The Raft protocol as a pure, deterministic state machine.</description>
 
-  <properties>
-    <!-- All other modules wait for these tests. -->
-    <jangada.test.forks>2</jangada.test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <!-- Annotations only, but part of signatures: whoever compiles against these on the module path needs them. -->
@@ -33,6 +28,12 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-test-support</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

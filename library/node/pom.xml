@@ -14,6 +14,11 @@
   <name>Jangada node</name>
   <description>The event loop that feeds the core and carries out its effects.</description>
 
+  <properties>
+    <!-- Most other modules wait for these tests. -->
+    <jangada.test.forks>2</jangada.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>
@@ -45,6 +50,12 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-test-support</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -17,6 +17,8 @@
   <properties>
     <!-- A part of a program: it exports no packages to users. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- The server waits for these tests. -->
+    <jangada.test.forks>2</jangada.test.forks>
   </properties>
 
   <dependencies>
@@ -105,7 +107,7 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
-      <artifactId>jangada-test-ports</artifactId>
+      <artifactId>jangada-test-support</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -18,7 +18,7 @@
     <!-- A program without an API. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Many tests wait for servers. -->
-    <jangada.test.forks>3</jangada.test.forks>
+    <jangada.test.forks>2</jangada.test.forks>
     <jangada.test.args>-Dlogback.configurationFile=io/jangada/server/logback.xml</jangada.test.args>
   </properties>
 
@@ -82,7 +82,7 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
-      <artifactId>jangada-test-ports</artifactId>
+      <artifactId>jangada-test-support</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

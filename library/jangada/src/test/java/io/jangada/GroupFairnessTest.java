@@ -24,11 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Slow and greedy groups do not stop the other groups of their host. */
 @Timeout(120)
+@Tag("slow")
 class GroupFairnessTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final int COMMAND_BYTES = 64 << 10;

@@ -38,6 +38,7 @@ import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,13 +157,15 @@ class GroupNamesTest {
     }
 
     @Test
+    @Tag("slow")
     void eachLogStatementAboutOneGroupCanNameIt() throws IOException {
         // A format may consist of several literals.
         Pattern unnamed = Pattern.compile("LOG\\.(info|warn|error)\\(\\s*+(?!inGroup\\(|\"[^;]*?[Gg]roup \\{})");
         List<String> found = new ArrayList<>();
         for (String module : MODULES) {
             try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                for (Path file :
+                        files.filter(path -> path.toString().endsWith(".java")).toList()) {
                     if (unnamed.matcher(Files.readString(file)).find()) {
                         found.add(file.getFileName().toString().replace(".java", ""));
                     }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves the replicas of a group between hosts with real folders and sockets. */
 @Timeout(120)
+@Tag("slow")
 class MovingReplicasTest {
     private static final GroupId GROUP = new GroupId(7);
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Erased nodes with unchanged settings found no second group while node 1 knows the first one. Over TCP. */
 @Timeout(120)
+@Tag("slow")
 class SecondGroupTest {
     private static final NodeId ONE = NodeId.of(1);
     private static final GroupId GROUP = new GroupId(7);

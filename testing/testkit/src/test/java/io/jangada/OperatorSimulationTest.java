@@ -3,6 +3,7 @@ package io.jangada;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.testkit.check.SafetyViolation;
 import java.io.IOException;
@@ -71,7 +72,10 @@ public class OperatorSimulationTest {
 
     @Test
     void theFirstSeeds() {
-        assertThat(run(1, 200, 1)).isEmpty();
+        assertThat(run(1, Seeds.count(200), 1)).isEmpty();
+        if (Seeds.isSample()) {
+            return;
+        }
         assertThat(events)
                 .containsKeys(
                         "member erased",
@@ -81,13 +85,16 @@ public class OperatorSimulationTest {
                         "new addresses",
                         "second history",
                         "split brain stopped");
-        assertThat(events.get("within the limits")).isGreaterThan(100);
+        assertThat(events.get("within the limits")).isGreaterThan(Seeds.count(100));
     }
 
     @Test
     @Tag("long")
     void manyFreshSeeds() {
-        assertThat(run(Long.getLong("sim.from", System.currentTimeMillis()), Long.getLong("sim.count", 10_000), 12))
+        assertThat(run(
+                        Long.getLong("sim.from", System.currentTimeMillis()),
+                        Long.getLong("sim.count", Seeds.count(10_000)),
+                        12))
                 .isEmpty();
     }
 }

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,7 @@ final class AdminServerTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyAnAdministratorMayCall(@TempDir Path folder) throws IOException {
         KeyedCertificate authority =
                 KeyedCertificate.selfSigned(CertificateProfile.authority("ca", Duration.ofDays(90)));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,20 +28,22 @@ final class HostOperatorsTest {
 
     @Test
     void aSeedAlwaysGivesTheSameRun() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.count(5); seed++) {
             assertThat(OperatorSimulation.run(seed, backups)).isEqualTo(OperatorSimulation.run(seed, backups));
         }
     }
 
     @Test
     void oneIdHasOneHistory() {
-        run(1, 150);
+        run(1, Seeds.count(150));
     }
 
     @Test
     @Tag("long")
     void oneIdHasOneHistoryWithFreshSeeds() {
-        run(Long.getLong("sim.from", new Random().nextLong(1L << 48)), Integer.getInteger("sim.count", 10_000));
+        run(
+                Long.getLong("sim.from", new Random().nextLong(1L << 48)),
+                Integer.getInteger("sim.count", Seeds.count(10_000)));
     }
 
     private void run(long first, int count) {

@@ -12,6 +12,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,13 +68,16 @@ final class RebuildSimulationTest {
     @Test
     void aRepetitionFinishesAnInterruptedRebuild() {
         int interrupted = 0;
-        for (long seed = 1; seed <= Long.getLong("sim.count", 20); seed++) {
+        for (long seed = 1; seed <= Long.getLong("sim.count", Seeds.count(20)); seed++) {
             Hosts hosts = new Hosts(seed, 2 + (int) (seed % 4));
             try (hosts) {
                 interrupted += rebuildTwice(hosts) ? 1 : 0;
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed + ": " + e + "\n" + String.join("\n", hosts.time.trace), e);
             }
+        }
+        if (Seeds.isSample()) {
+            return;
         }
         assertThat(interrupted).isPositive();
     }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +124,7 @@ final class ListedGroupTest {
     }
 
     @Test
+    @Tag("slow")
     void membersWithTlsAcceptClientsOnlyWithTls() throws Exception {
         Duration day = Duration.ofDays(1);
         KeyedCertificate signer = KeyedCertificate.selfSigned(CertificateProfile.authority("ca", day));

@@ -22,12 +22,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members with folders and ports, and remote clients. The time to live is too long to end during a test. */
 @Timeout(180)
+@Tag("slow")
 final class RealGroupTest {
     private final List<String> addresses = FreePorts.addresses(6);
     private final List<Coordination> started = new ArrayList<>();

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +116,7 @@ final class RocksStateMachineTest {
     }
 
     @Test
+    @Tag("slow")
     void killsAtRandomMomentsLeaveTheStateOfOneCommit(@TempDir Path folder) throws Exception {
         Random random = new Random(49);
         for (int kill = 0; kill < 8; kill++) {

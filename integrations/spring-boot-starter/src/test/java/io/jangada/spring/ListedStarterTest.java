@@ -8,6 +8,7 @@ import io.jangada.coordination.Coordination;
 import io.jangada.ports.FreePorts;
 import java.nio.file.Path;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Starts real applications with the properties {@code jangada-group.*}. */
 @Timeout(180)
+@Tag("slow")
 class ListedStarterTest {
     private final int firstPort = FreePorts.takeRange(4);
     private final String first = "127.0.0.1:" + firstPort;

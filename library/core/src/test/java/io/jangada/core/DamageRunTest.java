@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.DiskDamage.Copies;
 import io.jangada.core.harness.PlantedFault;
+import io.jangada.seeds.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * that can repair its logs serves again.
  */
 class DamageRunTest {
-    private static final int SEEDS = Boolean.getBoolean("jangada.long") ? 400 : 150;
+    private static final int SEEDS = Seeds.count(Boolean.getBoolean("jangada.long") ? 400 : 150);
     private static final int STEPS = 3_000;
 
     private static DamageRun run(long seed, PlantedFault planted, Copies copies) {
@@ -50,6 +51,9 @@ class DamageRunTest {
         System.out.println("committed " + committed + ", damaged logs " + damagedLogs + ", torn writes " + tornWrites
                 + ", repairs " + repairs + ", lost acknowledgements "
                 + lostAcknowledgements + ", lost snapshots " + lostSnapshots);
+        if (Seeds.isSample()) {
+            return;
+        }
         assertThat(unrepairable).isLessThan(SEEDS / 20);
         // Runs in which little happens would prove little.
         assertThat(committed).isGreaterThan(10L * SEEDS);

@@ -32,6 +32,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -127,7 +128,7 @@ class TermGateTest {
     /** No message causes an exception or changes a committed entry. */
     @Test
     void invalidMessagesAreIgnoredOrRejected() {
-        for (long seed = 0; seed < 3_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(3_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Core core =
                     switch (random.nextInt(5)) {

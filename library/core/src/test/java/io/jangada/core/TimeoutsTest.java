@@ -29,6 +29,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
+import io.jangada.seeds.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -54,7 +55,7 @@ class TimeoutsTest {
 
     @Test
     void aStartingNodeWaitsOnlyForTheRandomPartOfTheTimeout() {
-        for (long seed = 1; seed <= 50; seed++) {
+        for (long seed = 1; seed <= Seeds.count(50); seed++) {
             long wait = timer(seed).electionTimeoutNanos();
             assertThat(firstDeadline(seed, THREE, false))
                     .isEqualTo(wait - 500 * MS)
@@ -64,7 +65,7 @@ class TimeoutsTest {
 
     @Test
     void withLeasesAStartingNodeWaitsForTheWholeTimeout() {
-        for (long seed = 1; seed <= 50; seed++) {
+        for (long seed = 1; seed <= Seeds.count(50); seed++) {
             assertThat(firstDeadline(seed, THREE, true)).isEqualTo(timer(seed).electionTimeoutNanos());
         }
     }

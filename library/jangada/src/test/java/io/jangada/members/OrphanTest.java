@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica learns of its removal although all members that it knows have left too. */
 @Timeout(120)
+@Tag("slow")
 class OrphanTest {
     private static final GroupId GROUP = new GroupId(7);
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes with ids whose settings or initial states differ, over TCP. */
 @Timeout(180)
+@Tag("slow")
 class SplitBrainTest {
     private final Path folder;
     private final List<String> addresses = FreePorts.addresses(6);
@@ -103,7 +104,6 @@ class SplitBrainTest {
     }
 
     @Test
-    @Tag("slow")
     void aLeaderOnAHostStopsIfTheMembershipsOfTwoGroupsOverlap() throws Exception {
         hosted = true;
         start(builder(1, 3));

@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * </ul>
  */
 @Timeout(120)
+@Tag("slow")
 class SeededFoldersTest {
     private final LocalNetwork network = new LocalNetwork();
 

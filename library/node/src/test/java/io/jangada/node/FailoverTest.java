@@ -13,6 +13,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -133,7 +134,7 @@ class FailoverTest {
     /** The times only order the events, so no timeout ends. A vote waits for a sync. */
     @Test
     void fiveVotersDoNotSplitTheirVotes() {
-        for (int seed = 0; seed < 50; seed++) {
+        for (int seed = 0; seed < Seeds.count(50); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Group nodes = new Group(5, true);
             NodeId dead = idOf(nodes.elect());
@@ -180,7 +181,8 @@ class FailoverTest {
     @Test
     void equalCommandsAreCountedExactlyInRandomSchedules() {
         long from = Long.getLong("sim.from", 1);
-        LongStream.range(from, from + Long.getLong("sim.count", 40)).forEach(FailoverTest::countEqualCommands);
+        LongStream.range(from, from + Long.getLong("sim.count", Seeds.count(40)))
+                .forEach(FailoverTest::countEqualCommands);
     }
 
     private static void countEqualCommands(long seed) {

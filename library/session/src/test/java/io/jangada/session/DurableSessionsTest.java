@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.seeds.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -162,7 +163,7 @@ class DurableSessionsTest {
     @Test
     void crashesAndSnapshotsAtAnyPointGiveTheRepliesAndTheStateOfAMachineThatNeverStops() throws IOException {
         int duplicates = 0;
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < Seeds.count(40); seed++) {
             Random random = new Random(seed);
             SessionStateMachine<String> reference = wrap(new RecordingMachine());
             List<byte[]> log = new ArrayList<>();
@@ -178,7 +179,7 @@ class DurableSessionsTest {
             }
             replay(random, log, replies, snapshots);
         }
-        assertThat(duplicates).isGreaterThan(400);
+        assertThat(duplicates).isGreaterThan(Seeds.count(400));
     }
 
     private static void replay(

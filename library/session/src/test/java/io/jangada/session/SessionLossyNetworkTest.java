@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs clients in virtual time with a network that loses, delays, repeats and reorders commands and replies. */
 final class SessionLossyNetworkTest {
-    private static final int RUNS = 100;
+    private static final int RUNS = Seeds.count(100);
     private static final int CLIENTS = 3;
     private static final int COMMANDS = 60;
     private static final SessionLimits LIMITS = SessionLimits.DEFAULT.withTimeToLive(Duration.ofMinutes(5));

@@ -2,6 +2,7 @@ package io.jangada.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Applies random commands with repetitions, wrong clocks and restarts, and compares each reply with a simple model. */
 final class SessionModelTest {
-    private static final int RUNS = 300;
+    private static final int RUNS = Seeds.count(300);
     private static final int COMMANDS = 400;
     private static final SessionLimits LIMITS = new SessionLimits(500, 4, 5, 400);
 
@@ -37,7 +38,7 @@ final class SessionModelTest {
                         "TOO_MANY_SESSIONS",
                         "TOO_MANY_RESULTS",
                         "TOO_MANY_RESULT_BYTES");
-        assertThat(seen.values()).allMatch(count -> count > 100);
+        assertThat(seen.values()).allMatch(count -> count > Seeds.count(100));
     }
 
     private void run(long seed) throws IOException {

@@ -13,7 +13,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +61,7 @@ class CertsCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void serversUseTheCertificatesForTheirConnections() throws Exception {
         certs("init");
         for (String name : List.of("n1", "n2", "n3")) {
@@ -77,6 +81,7 @@ class CertsCommandTest {
     }
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void onlyTheOwnerCanReadAKey() throws Exception {
         certs("init");
         assertThat(Files.getPosixFilePermissions(folder.resolve("ca.key")))

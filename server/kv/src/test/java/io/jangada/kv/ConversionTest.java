@@ -47,7 +47,8 @@ class ConversionTest {
     private static List<StateFile> releasedFiles() throws IOException {
         List<StateFile> all = new ArrayList<>();
         try (Stream<Path> files = Files.list(RELEASED)) {
-            for (Path file : files.toList()) {
+            for (Path file : files.filter(path -> path.toString().matches(".*(\\.sst|CURRENT|MANIFEST-\\d+)"))
+                    .toList()) {
                 all.add(StateFile.of(file.getFileName().toString(), Files.readAllBytes(file)));
             }
         }

@@ -15,6 +15,7 @@ import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.TxnRequest;
+import io.jangada.seeds.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -58,7 +59,7 @@ class DeferredResponsesTest {
 
     @Test
     void lateResponsesAreThoseOfTheNaiveStore(@TempDir Path folder) throws IOException {
-        for (long seed = 0; seed < 200; seed++) {
+        for (long seed = 0; seed < Seeds.count(200); seed++) {
             try (KeyValueStore tested =
                     seed % 50 == 0 ? KeyValueStore.onDisk(folder.resolve("s" + seed)) : KeyValueStore.inMemory()) {
                 run(seed, tested);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.mvcc.IndexMemory;
+import io.jangada.seeds.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,7 +16,7 @@ class IndexBytesTest {
 
     @Test
     void restartsAndRestoresChangeNeitherTheAccountedMemoryNorTheState() throws IOException {
-        for (long seed = 0; seed < 40; seed++) {
+        for (long seed = 0; seed < Seeds.count(40); seed++) {
             RandomRequests random = new RandomRequests(seed);
             Engine engine = new MemoryEngine();
             KeyValueStore restarted = KeyValueStore.open(engine);

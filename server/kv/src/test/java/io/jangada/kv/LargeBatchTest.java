@@ -15,6 +15,7 @@ import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.TxnRequest;
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LargeBatchTest {
     private static final int KEYS = 200;
     private static final int VALUE_BYTES = 1_000;
-    private static final int SEEDS = Boolean.getBoolean("jangada.long") ? 500 : 60;
+    private static final int SEEDS = Seeds.count(Boolean.getBoolean("jangada.long") ? 500 : 60);
 
     /** An engine in memory that wants small batches. It keeps the state after each write, as a crash would leave it. */
     private static final class SmallBatchEngine implements Engine {

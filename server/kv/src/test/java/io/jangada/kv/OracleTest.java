@@ -13,6 +13,7 @@ import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.kv.model.TxnRequest;
+import io.jangada.seeds.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class OracleTest {
     private static final int REQUESTS = 150;
-    private static final int SEEDS = Boolean.getBoolean("jangada.long") ? 1_500 : 150;
+    private static final int SEEDS = Seeds.count(Boolean.getBoolean("jangada.long") ? 1_500 : 150);
 
     @Test
     void memoryAnswersAsTheNaiveStore() {
@@ -40,7 +41,7 @@ class OracleTest {
 
     @Test
     void diskAnswersAsTheNaiveStore(@TempDir Path folder) throws IOException {
-        for (long seed = 10_000; seed < 10_000 + SEEDS / 20; seed++) {
+        for (long seed = 10_000; seed < 10_000 + Math.max(1, SEEDS / 20); seed++) {
             try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("seed-" + seed))) {
                 run(seed, store);
             }

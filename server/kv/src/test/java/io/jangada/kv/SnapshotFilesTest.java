@@ -8,6 +8,7 @@ import io.jangada.api.StateSnapshot;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.PutRequest;
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class SnapshotFilesTest {
 
     @Test
     void randomStatesAreRestoredAndContinueAlike() throws IOException {
-        for (long seed = 0; seed < 8; seed++) {
+        for (long seed = 0; seed < Seeds.count(8); seed++) {
             try (KeyValueStore store = withFiles(folder.resolve("from-" + seed));
                     KeyValueStore other = withFiles(folder.resolve("to-" + seed))) {
                 apply(other, new RandomRequests(seed + 5), 1, 20);

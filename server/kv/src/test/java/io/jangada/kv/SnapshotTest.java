@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.StateSnapshot;
 import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.model.CompactRequest;
+import io.jangada.seeds.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SnapshotTest {
     private static final int REQUESTS = 200;
-    private static final int SEEDS = Boolean.getBoolean("jangada.long") ? 300 : 100;
+    private static final int SEEDS = Seeds.count(Boolean.getBoolean("jangada.long") ? 300 : 100);
 
     @Test
     void randomStatesAreRestoredAndContinueAlike() throws IOException {
@@ -43,7 +44,7 @@ class SnapshotTest {
 
     @Test
     void randomStatesAreRestoredOnDisk(@TempDir Path folder) throws IOException {
-        for (long seed = 1_000; seed < 1_000 + SEEDS / 20; seed++) {
+        for (long seed = 1_000; seed < 1_000 + Math.max(1, SEEDS / 20); seed++) {
             Path place = folder.resolve("seed-" + seed);
             long hash;
             try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from-" + seed));

@@ -11,6 +11,7 @@ import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.StateMarkRequest;
+import io.jangada.seeds.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,7 +32,7 @@ class StoreHashesTest {
     /** One store only compacts later than the other, and has more changes. */
     @Test
     void keysAtARevisionHaveOneHashWhateverWasChangedOrCompactedSince() {
-        for (long seed = 0; seed < 100; seed++) {
+        for (long seed = 0; seed < Seeds.count(100); seed++) {
             try (KeyValueStore one = KeyValueStore.inMemory();
                     KeyValueStore other = KeyValueStore.inMemory()) {
                 apply(one, seed);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvRequest;
+import io.jangada.seeds.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -22,10 +23,10 @@ class WatchOracleTest {
     @Test
     void watchesDeliverAllChangesOnceInOrder() throws IOException {
         int endedByCompaction = 0;
-        for (long seed = 0; seed < 250; seed++) {
+        for (long seed = 0; seed < Seeds.count(250); seed++) {
             endedByCompaction += new Run(seed).execute();
         }
-        assertThat(endedByCompaction).isGreaterThan(250);
+        assertThat(endedByCompaction).isGreaterThan(Seeds.count(250));
     }
 
     /** One store with watches, and another one with the same commands, which provides snapshots. */

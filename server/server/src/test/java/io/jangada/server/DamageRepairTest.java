@@ -54,6 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Flips bits in the files of running servers, which must repair their stores if there is another copy of the data. */
+@Tag("slow")
 class DamageRepairTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int KEYS = 200;
@@ -107,7 +108,6 @@ class DamageRepairTest {
     }
 
     @ParameterizedTest
-    @Tag("slow")
     @EnumSource
     void aSingleMemberRebuildsItsStoreFromItsLog(Read read) throws IOException {
         try (TestServers servers = new TestServers(folder, 1, Map.of())) {
@@ -165,7 +165,6 @@ class DamageRepairTest {
     }
 
     @Test
-    @Tag("slow")
     void aLeaderFindsDamageWhenItSendsItsSnapshot() throws IOException {
         try (TestServers servers = new TestServers(folder, 3, SHORT_LOG)) {
             servers.start(0, 1, 2);
@@ -184,7 +183,6 @@ class DamageRepairTest {
     }
 
     @Test
-    @Tag("slow")
     void aSnapshotFindsDamageInANewFile() throws IOException {
         try (TestServers servers = new TestServers(folder, 1, Map.of(Setting.SNAPSHOT_COUNT, "220"))) {
             servers.start(0);

@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts real servers with the addresses and names that installers write. */
@@ -94,6 +96,7 @@ class ListenersTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void aUnixSocketReplacesOnlyAnUnusedOne() throws IOException {
         Path socket = folder.resolve("s:0");
         UnixDomainSocketAddress address = UnixDomainSocketAddress.of(socket);

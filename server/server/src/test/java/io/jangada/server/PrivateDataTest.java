@@ -20,10 +20,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that other local users cannot read backups and data folders. */
 @Timeout(120)
+@EnabledOnOs({OS.LINUX, OS.MAC})
 class PrivateDataTest {
     private final Path temp;
 

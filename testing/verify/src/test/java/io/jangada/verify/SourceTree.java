@@ -1,5 +1,6 @@
 package io.jangada.verify;
 
+import io.jangada.verify.process.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -7,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds and reads the files of the source tree. Tests must run in the folder of their module, as they do with Maven.
@@ -30,8 +33,33 @@ public final class SourceTree {
         return root;
     }
 
-    /** Returns all files whose names end with this text, in any order, without build output. */
+    /**
+     * Returns the files whose names end with this text, in any order. Only files that git tracks count, so that the
+     * notes and data of a user fail no test. Without git, all files except build output count.
+     */
     public static List<Path> files(String ending) {
+        return Listing.FILES.stream()
+                .filter(file -> file.getFileName().toString().endsWith(ending))
+                .toList();
+    }
+
+    private static final class Listing {
+        static final List<Path> FILES = Files.exists(root().resolve(".git")) ? tracked() : walk();
+    }
+
+    private static List<Path> tracked() {
+        ChildProcess.Finished git =
+                ChildProcess.run(List.of("git", "ls-files", "-z"), root(), "", Duration.ofMinutes(1));
+        // Git rejects the repository of another user.
+        return git.exitCode() != 0
+                ? walk()
+                : Stream.of(git.output().split("\0"))
+                        .map(root()::resolve)
+                        .filter(Files::isRegularFile)
+                        .toList();
+    }
+
+    private static List<Path> walk() {
         List<Path> found = new ArrayList<>();
         try {
             Files.walkFileTree(root(), new SimpleFileVisitor<>() {
@@ -44,9 +72,7 @@ public final class SourceTree {
 
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    if (file.getFileName().toString().endsWith(ending)) {
-                        found.add(file);
-                    }
+                    found.add(file);
                     return FileVisitResult.CONTINUE;
                 }
             });

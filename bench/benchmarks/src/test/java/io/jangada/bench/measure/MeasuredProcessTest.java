@@ -7,6 +7,7 @@ import io.jangada.bench.group.Library;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ final class MeasuredProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeWithoutMemoryEndsAndReportsThat(@TempDir Path folder) throws Exception {
         try (Cluster cluster = Cluster.start(Library.JANGADA.command(64), 1, folder)) {
             assertThatIOException()

@@ -7,6 +7,7 @@ import io.jangada.api.Timers;
 import io.jangada.coordination.client.Claim;
 import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.state.GroupRequest;
+import io.jangada.seeds.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,8 @@ final class CoordinationSimulationTest {
 
     @Test
     void thePromisesHoldUnderFaults() {
-        int seeds = Integer.getInteger("coordination.seeds", Boolean.getBoolean("jangada.long") ? 3_000 : 30);
+        int seeds =
+                Integer.getInteger("coordination.seeds", Seeds.count(Boolean.getBoolean("jangada.long") ? 3_000 : 30));
         int grants = 0;
         int losses = 0;
         int restores = 0;
@@ -40,6 +42,9 @@ final class CoordinationSimulationTest {
             lostGroups += run.lostGroups;
             closes += run.closesUnderHolders;
             repeats += run.ledger.repeatedReleases;
+        }
+        if (Seeds.isSample()) {
+            return;
         }
         assertThat(grants).isGreaterThan(50 * seeds);
         assertThat(losses).isGreaterThan(seeds);

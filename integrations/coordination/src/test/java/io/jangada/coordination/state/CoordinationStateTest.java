@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.Timers;
 import io.jangada.coordination.state.GroupAnswer.Status;
+import io.jangada.seeds.Seeds;
 import io.jangada.testkit.machine.StateMachineSimulator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -67,7 +68,7 @@ final class CoordinationStateTest {
     @Test
     void replicasStayEqualThroughSnapshotsAndRestarts() {
         StateMachineSimulator.of(() -> new CoordinationState().inSessions(), CoordinationStateTest::randomCommand)
-                .run();
+                .run(1, Seeds.count(10));
     }
 
     @Test

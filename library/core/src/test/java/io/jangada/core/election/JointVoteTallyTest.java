@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -74,7 +75,7 @@ class JointVoteTallyTest {
     /** Counts again after each vote. Some votes are duplicates, or come from learners and non-members. */
     @Test
     void fiftyThousandElectionsAgreeWithCounting() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Long> voters = some(random);
             List<Long> outgoing = random.nextInt(3) == 0 ? List.of() : some(random);

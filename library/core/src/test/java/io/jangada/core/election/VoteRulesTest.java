@@ -19,6 +19,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.Promised;
 import io.jangada.core.model.TermStart;
 import io.jangada.core.repair.LogDamage;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -57,7 +58,7 @@ class VoteRulesTest {
 
     @Test
     void fiftyThousandCasesAgreeWithThePaper() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Long> terms = new ArrayList<>();
             long term = 1;

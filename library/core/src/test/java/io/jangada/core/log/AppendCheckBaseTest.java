@@ -6,6 +6,7 @@ import io.jangada.core.log.AppendCheck.Verdict;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -62,7 +63,7 @@ class AppendCheckBaseTest {
      */
     @Test
     void agreesWithFigureTwoOnUncompactedLists() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Long> mine = terms(random, List.of());
             int commit = random.nextInt(mine.size() + 1);

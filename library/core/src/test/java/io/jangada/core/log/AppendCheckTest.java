@@ -6,6 +6,7 @@ import io.jangada.core.log.AppendCheck.Verdict;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -65,7 +66,7 @@ class AppendCheckTest {
     /** The reference implementation follows Figure 2 word by word on lists of terms. */
     @Test
     void agreesWithFigureTwoOnLists() {
-        for (long seed = 0; seed < 20_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(20_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Long> mine = terms(random, List.of());
             List<Long> leaders = terms(random, mine.subList(0, random.nextInt(mine.size() + 1)));

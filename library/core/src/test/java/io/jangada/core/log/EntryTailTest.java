@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.core.model.Entry;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -54,7 +55,7 @@ class EntryTailTest {
 
     @Test
     void agreesWithAList() {
-        for (long seed = 0; seed < 500; seed++) {
+        for (long seed = 0; seed < Seeds.count(500); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             EntryTail tail = new EntryTail(1);
             List<Entry> log = new ArrayList<>();

@@ -12,6 +12,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.TermStart;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** A log whose beginning a snapshot covers. */
 class RaftLogBaseTest {
-    private static final int CASES = 50_000;
+    private static final int CASES = Seeds.count(50_000);
 
     static SnapshotMeta snapshot(long index, long term) {
         return new SnapshotMeta(index, term, new MembershipAt(0, Membership.ofVoters(NodeId.of(1))), 10, 7);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.core.model.TermStart;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -38,7 +39,7 @@ class TermRunsTest {
     /** The reference implementation is a list of all terms. */
     @Test
     void agreesWithAListOfTerms() {
-        for (long seed = 0; seed < 2_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(2_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             TermRuns runs = new TermRuns(0, 0, List.of());
             List<Long> naive = new ArrayList<>();

@@ -13,6 +13,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.TermStart;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -94,7 +95,7 @@ class WriteStreamBaseTest {
      */
     @Test
     void theDurableIndexNeverExceedsTheDiskAndSnapshots() {
-        for (long seed = 0; seed < 10_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(10_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             RaftLog some = RaftLogs.of(List.of());
             WriteStream writes = new WriteStream(some);

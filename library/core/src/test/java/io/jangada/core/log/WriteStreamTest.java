@@ -8,6 +8,7 @@ import io.jangada.core.model.HardState;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -74,7 +75,7 @@ class WriteStreamTest {
     /** Replays the batches on a list, which is the disk. It must have every entry up to the durable index. */
     @Test
     void theDurableIndexNeverExceedsTheDisk() {
-        for (long seed = 0; seed < 3_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(3_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             RaftLog some = RaftLogs.of(List.of());
             WriteStream writes = new WriteStream(some);

@@ -2,6 +2,7 @@ package io.jangada.core.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +61,7 @@ class CatchUpTest {
     /** The reference implementation keeps a list of all rounds. */
     @Test
     void fiftyThousandCasesAgreeWithAListOfRounds() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             CatchUp catchUp = new CatchUp(SHORT);
             long now = random.nextLong(1_000);

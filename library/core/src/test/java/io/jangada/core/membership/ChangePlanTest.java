@@ -7,6 +7,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -235,7 +236,7 @@ class ChangePlanTest {
     @Test
     void fiftyThousandCasesAgreeWithTheOracle() {
         int accepted = 0;
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Oracle oracle = Oracle.random(random);
             Membership before = oracle.membership(List.of());
@@ -267,6 +268,6 @@ class ChangePlanTest {
             }
             accepted += expected == null ? 1 : 0;
         }
-        assertThat(accepted).isGreaterThan(10_000);
+        assertThat(accepted).isGreaterThan(Seeds.count(10_000));
     }
 }

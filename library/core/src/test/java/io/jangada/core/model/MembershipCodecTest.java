@@ -3,6 +3,7 @@ package io.jangada.core.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -102,7 +103,7 @@ class MembershipCodecTest {
 
     @Test
     void fiftyThousandMembershipsAreDecodedAsEncoded() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             Membership membership = membership(new SplittableRandom(seed));
             if (!MembershipCodec.decode(MembershipCodec.encode(membership)).equals(membership)) {
                 throw new AssertionError("seed " + seed + ": " + membership);
@@ -112,7 +113,7 @@ class MembershipCodecTest {
 
     @Test
     void fiftyThousandChangesAreDecodedAsEncoded() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             MembershipChange change = change(new SplittableRandom(seed));
             if (!MembershipCodec.decodeChange(MembershipCodec.encode(change)).equals(change)) {
                 throw new AssertionError("seed " + seed + ": " + change);
@@ -138,12 +139,12 @@ class MembershipCodecTest {
     @Test
     void invalidBytesAreRejectedWithAReason() {
         int refused = 0;
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             refused += refuses(mutated(MembershipCodec.encode(membership(random)), random), seed) ? 1 : 0;
             refused += refusesChange(mutated(MembershipCodec.encode(change(random)), random), seed) ? 1 : 0;
         }
-        assertThat(refused).isGreaterThan(30_000);
+        assertThat(refused).isGreaterThan(Seeds.count(30_000));
     }
 
     private static boolean refuses(byte[] bytes, long seed) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -98,7 +99,7 @@ class JointQuorumTest {
 
     @Test
     void fiftyThousandCasesAgreeWithTheEnumerationOfSubsets() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Long> voters = some(random, 1);
             List<Long> outgoing = random.nextInt(4) == 0 ? List.of() : some(random, 1);
@@ -113,7 +114,7 @@ class JointQuorumTest {
 
     @Test
     void fiftyThousandCasesAgreeWithTheBestWinningSet() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Long> voters = some(random, 1);
             List<Long> outgoing = random.nextInt(4) == 0 ? List.of() : some(random, 1);
@@ -147,7 +148,7 @@ class JointQuorumTest {
      */
     @Test
     void everyTwoNeighboursOverlap() {
-        for (long seed = 0; seed < 5_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(5_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Long> before = some(random, 1);
             List<Long> after = some(random, 1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ class QuorumTest {
     /** The reference implementation counts for each value how many nodes have reached it. */
     @Test
     void fiftyThousandCasesAgreeWithCounting() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             long[] values = random.longs(random.nextInt(1, 10), 0, 6).toArray();
             long expected = 0;

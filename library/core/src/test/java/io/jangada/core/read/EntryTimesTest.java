@@ -2,6 +2,7 @@ package io.jangada.core.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class EntryTimesTest {
      */
     @Test
     void isNeverLaterThanTheEntry() {
-        for (long seed = 0; seed < 500; seed++) {
+        for (long seed = 0; seed < Seeds.count(500); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             EntryTimes times = new EntryTimes(8);
             TreeMap<Long, Long> truth = new TreeMap<>();

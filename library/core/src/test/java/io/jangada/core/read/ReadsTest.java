@@ -6,6 +6,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.read.ReadQueue.Confirmed;
 import io.jangada.core.read.ReadQueue.Waiting;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -177,7 +178,7 @@ class ReadsTest {
      */
     @Test
     void noReadIsConfirmedWithoutAMajorityAfterItsArrival() {
-        for (long seed = 0; seed < 2_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(2_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             ReadQueue queue = new ReadQueue(8);
             HeartbeatRounds rounds = new HeartbeatRounds(() -> THREE, A, INTERVAL, 0);

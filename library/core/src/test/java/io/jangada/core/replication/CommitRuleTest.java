@@ -6,6 +6,7 @@ import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.RaftLogs;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +48,7 @@ class CommitRuleTest {
      */
     @Test
     void fiftyThousandCasesAgreeWithTheLastSentenceOfFigureTwo() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Long> terms = new ArrayList<>();
             long term = 1;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -50,7 +51,7 @@ class ForwardWindowTest {
 
     @Test
     void agreesWithASet() {
-        for (long seed = 0; seed < 20; seed++) {
+        for (long seed = 0; seed < Seeds.count(20); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             ForwardWindow some = new ForwardWindow();
             Set<Long> seen = new HashSet<>();

@@ -6,6 +6,7 @@ import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.RaftLogs;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,7 +80,7 @@ class JointCommitRuleTest {
     /** Tries each index from the last one, with the rules of Figure 2 and the two majorities of §6. */
     @Test
     void fiftyThousandCasesAgreeWithThePaper() {
-        for (long seed = 0; seed < 50_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(50_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Long> terms = new ArrayList<>();
             long term = 1;

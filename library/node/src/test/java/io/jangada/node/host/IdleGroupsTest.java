@@ -18,6 +18,7 @@ import io.jangada.node.Group;
 import io.jangada.node.LocalNode;
 import io.jangada.node.SharedTransport;
 import io.jangada.node.disk.Journal;
+import io.jangada.seeds.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -334,7 +335,7 @@ class IdleGroupsTest {
     }
 
     private void runFaults(int seeds) {
-        for (int seed = 1; seed <= seeds; seed++) {
+        for (int seed = 1; seed <= Seeds.count(seeds); seed++) {
             hosts = new VirtualHosts(seed);
             assertThatCode(this::runFaults).as("seed " + seed).doesNotThrowAnyException();
         }

@@ -22,6 +22,7 @@ import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.core.model.RoleName;
 import io.jangada.node.Group;
 import io.jangada.node.SharedTransport;
+import io.jangada.seeds.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -277,7 +278,7 @@ class ReturningReplicasTest {
     }
 
     private void runMoves(int seeds) {
-        for (int seed = 1; seed <= seeds; seed++) {
+        for (int seed = 1; seed <= Seeds.count(seeds); seed++) {
             hosts = create(seed);
             assertThatCode(this::runMoves).as("seed " + seed).doesNotThrowAnyException();
         }

@@ -8,6 +8,7 @@ import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.NoPeers;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,7 +55,7 @@ class TableBacklogTest {
     /** Votes use the same link, so a growing backlog would let every election time out. */
     @Test
     void aSlowLinkThatLosesMessagesGetsNoBacklogAndTheLastTable() {
-        for (int seed = 1; seed <= 10; seed++) {
+        for (int seed = 1; seed <= Seeds.count(10); seed++) {
             Random random = new Random(seed);
             int intervalsPerTable = 2 + random.nextInt(2 * TIMEOUT);
             for (int i = 0; i < 200; i++) {

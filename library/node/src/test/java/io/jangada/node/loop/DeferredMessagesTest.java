@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -59,7 +60,7 @@ class DeferredMessagesTest {
 
     @Test
     void noMessageIsSentEarlyOrLostInRandomOrders() {
-        for (long seed = 0; seed < 1_000; seed++) {
+        for (long seed = 0; seed < Seeds.count(1_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Message> out = new ArrayList<>();
             DeferredMessages some = new DeferredMessages(out::add);

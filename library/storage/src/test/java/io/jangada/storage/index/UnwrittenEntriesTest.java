@@ -3,6 +3,7 @@ package io.jangada.storage.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.model.Entry;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the entries in memory with a simple list after random changes. */
 class UnwrittenEntriesTest {
-    private static final int RUNS = 2_000;
+    private static final int RUNS = Seeds.count(2_000);
     private static final int STEPS = 40;
 
     @Test

@@ -32,6 +32,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -223,6 +225,7 @@ final class ArchiveDamageTest extends WithRigs {
     }
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void theProgramsAgeAndZstdReadAnObject() throws Exception {
         assumeTrue(
                 new ProcessBuilder("sh", "-c", "command -v age && command -v zstd")

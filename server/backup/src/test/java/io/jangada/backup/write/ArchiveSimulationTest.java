@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import io.jangada.backup.format.ArchiveKeys;
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ final class ArchiveSimulationTest {
     void seeds() throws Exception {
         ArchiveSimulation.Fixture fixture = fixture();
         long from = Long.getLong("archive.from", 1);
-        long count = Long.getLong("archive.count", 50);
+        long count = Long.getLong("archive.count", Seeds.count(50));
         List<String> failures = new ArrayList<>();
         long exact = 0;
         long refused = 0;
@@ -81,7 +82,7 @@ final class ArchiveSimulationTest {
     @Test
     void theSameSeedGivesTheSameRun() throws Exception {
         ArchiveSimulation.Fixture fixture = fixture();
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.count(5); seed++) {
             ArchiveSimulation once = new ArchiveSimulation(seed, fixture);
             ArchiveSimulation again = new ArchiveSimulation(seed, fixture);
             once.run();

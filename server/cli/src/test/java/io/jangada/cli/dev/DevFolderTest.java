@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The folder of a local cluster keeps its data unless it is reset, and folders of other programs are never changed. */
@@ -36,6 +38,7 @@ class DevFolderTest {
     }
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void theFolderIsPrivate() throws IOException {
         Path folder = temp.resolve("jangada-data");
         for (int run = 0; run < 2; run++) {

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the output and the exit codes of the commands with the state of real hosts. */
 @Timeout(240)
+@Tag("slow")
 final class VerdictTest {
     private final Path folder;
     private final Map<Integer, String> addresses = new HashMap<>();

@@ -2,6 +2,7 @@ package io.jangada.kv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,14 +20,14 @@ class EngineContractTest {
 
     @Test
     void memoryIsAnOrderedMapWithSnapshots() {
-        for (long seed = 0; seed < 200; seed++) {
+        for (long seed = 0; seed < Seeds.count(200); seed++) {
             run(new MemoryEngine(), seed);
         }
     }
 
     @Test
     void diskIsAnOrderedMapWithSnapshots(@TempDir Path folder) throws IOException {
-        for (long seed = 0; seed < 12; seed++) {
+        for (long seed = 0; seed < Seeds.count(12); seed++) {
             run(RocksEngine.open(folder.resolve("seed-" + seed)), seed);
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.LeaseRevokeRequest;
+import io.jangada.seeds.Seeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -157,7 +158,7 @@ class LeaseTimesTest {
 
     @Test
     void randomChangesNeverExpireALeaseEarly() {
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < Seeds.count(200); seed++) {
             Random random = new Random(seed);
             Map<Long, Long> ends = new HashMap<>();
             times.reset(List.of());

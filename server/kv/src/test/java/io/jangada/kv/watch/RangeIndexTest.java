@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.index.KeyRange;
 import io.jangada.kv.model.Bytes;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -14,7 +15,7 @@ class RangeIndexTest {
 
     @Test
     void theIndexFindsExactlyTheRangesThatContainTheKey() {
-        for (int seed = 0; seed < 300; seed++) {
+        for (int seed = 0; seed < Seeds.count(300); seed++) {
             Random random = new Random(seed);
             RangeIndex index = new RangeIndex();
             List<Subscribers> all = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.jangada.server.api;
 import static io.jangada.server.api.TestUsers.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -168,6 +170,7 @@ class AuthServiceTest {
                         .anyMatch(answer -> answer.contains("too many failed logins of this user")))
                 .isTrue();
         assertThat(login("u", "pw")).isNotEmpty();
+        assumeFalse(OS.MAC.isCurrentOs(), "needs a second loopback address");
         assertThat(loginFrom("127.0.0.2", "none")).contains("authentication failed");
     }
 

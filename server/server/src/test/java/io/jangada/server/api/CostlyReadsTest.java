@@ -51,6 +51,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -101,6 +102,7 @@ class CostlyReadsTest {
     }
 
     @Test
+    @Tag("slow")
     void aReadThatTimesOutLeavesTheQueue() throws InterruptedException {
         block(threads.small());
         Future<RangeResponse> late = async.range(FIRST);
@@ -216,6 +218,7 @@ class CostlyReadsTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunningReadOutlastsTheRequestTimeoutWhileItsClientWaits() throws Exception {
         Future<TxnResponse> late = startAndPause();
         Thread.sleep(port.backend().limits().requestTimeout().toMillis());

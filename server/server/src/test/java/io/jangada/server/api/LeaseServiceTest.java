@@ -35,6 +35,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the Lease service as a client sees it. */
@@ -201,6 +202,7 @@ class LeaseServiceTest {
 
     /** Older members would stop at a command for leases. */
     @Test
+    @Tag("slow")
     void noCommandForLeasesIsProposedWhileThereMayBeOlderMembers() throws InterruptedException {
         port.node().become(TestPort.members(0));
         long before = port.store().lastApplied();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Tests the log line of a slow request. */
+@Tag("slow")
 class SlowRequestTest {
     private final TestPort port = new TestPort();
     private final Logger log = (Logger) LoggerFactory.getLogger(TimedCall.class);
@@ -74,7 +75,6 @@ class SlowRequestTest {
     }
 
     @Test
-    @Tag("slow")
     void aReadNamesItsRange() throws Exception {
         RangeRequest range = RangeRequest.newBuilder()
                 .setKey(TestUsers.bytes("a/"))

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ class StartErrorTest {
     private static final String MISSING = "etcd-proto";
 
     @Test
+    @Tag("slow")
     void aMissingLibraryEndsTheProcessWithAnExplanation(@TempDir Path folder) throws Exception {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         String incomplete = Arrays.stream(classPath.split(File.pathSeparator, -1))

@@ -8,6 +8,7 @@ import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.SegmentedLog;
 import java.io.IOException;
 import java.util.List;
@@ -155,7 +156,7 @@ class CheckpointTest {
         });
         log.sync();
         int shortened = 0;
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < Seeds.count(200); seed++) {
             SimDisk failed = beforeSync[0].copy();
             failed.crash(Survival.random(new Random(seed)));
             try (SegmentedLog found = open(failed)) {
@@ -164,6 +165,6 @@ class CheckpointTest {
                 shortened += found.recovered().lastIndex() < 8 ? 1 : 0;
             }
         }
-        assertThat(shortened).isGreaterThan(100);
+        assertThat(shortened).isGreaterThan(Seeds.count(100));
     }
 }

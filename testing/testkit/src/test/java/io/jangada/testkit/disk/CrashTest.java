@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Promised;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.SegmentedLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ class CrashTest {
 
     private static void crashInScriptsWithBases(int from, int to) throws IOException {
         int crashes = 0;
-        for (int seed = from; seed < to; seed++) {
+        for (int seed = from; seed < from + Seeds.count(to - from); seed++) {
             Script script = Script.random(seed, 30, 2_500);
             boolean cut = true;
             for (long operation = 12; cut; operation++) {

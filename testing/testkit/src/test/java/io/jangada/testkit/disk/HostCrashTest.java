@@ -17,6 +17,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SharedLog;
@@ -53,7 +54,7 @@ class HostCrashTest {
     @Test
     @Tag("release")
     void manySeeds() throws IOException {
-        for (int seed = 1; seed <= 10; seed++) {
+        for (int seed = 1; seed <= Seeds.count(10); seed++) {
             endAtEachOperation(seed);
         }
     }

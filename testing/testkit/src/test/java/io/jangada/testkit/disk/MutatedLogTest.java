@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.StorageRefusedException;
@@ -191,7 +192,7 @@ class MutatedLogTest {
 
     @Test
     void theSameOnARealDisk(@TempDir Path folder) throws IOException {
-        for (int seed = 0; seed < 150; seed++) {
+        for (int seed = 0; seed < Seeds.count(150); seed++) {
             Base base = base(seed % LOGS);
             SimDisk disk = base.run().disk.copy();
             Mutation mutation = Mutation.apply(disk, new Random(seed + 1_000_000L));

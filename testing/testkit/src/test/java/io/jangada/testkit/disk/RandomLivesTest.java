@@ -2,6 +2,7 @@ package io.jangada.testkit.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
@@ -31,13 +32,13 @@ class RandomLivesTest {
 
     @Test
     void firstRuns() throws IOException {
-        run(1, 300);
+        run(1, Seeds.count(300));
     }
 
     @Test
     @Tag("long")
     void thousandsOfRuns() throws IOException {
-        run(301, 4_700);
+        run(301, Seeds.count(4_700));
     }
 
     private static void run(long first, int count) throws IOException {

@@ -10,6 +10,7 @@ import io.jangada.core.model.LogBase;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.SharedLogView;
 import io.jangada.storage.disk.Disk;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares a shared log with a model after power failures and after damage. */
 class SharedLogCrashTest {
-    private static final int SEEDS = Integer.getInteger("jangada.seeds", 12);
+    private static final int SEEDS = Integer.getInteger("jangada.seeds", Seeds.count(12));
     /** More groups than each table contains. */
     private static final int MANY = 100;
 

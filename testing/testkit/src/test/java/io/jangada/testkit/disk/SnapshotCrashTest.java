@@ -7,6 +7,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.ForcedMembership;
 import io.jangada.storage.SegmentedLog;
 import java.io.IOException;
@@ -50,7 +51,7 @@ class SnapshotCrashTest {
 
     private static void cutPower(int from, int to) throws IOException {
         int crashes = 0;
-        for (int seed = from; seed < to; seed++) {
+        for (int seed = from; seed < from + Seeds.count(to - from); seed++) {
             boolean cut = true;
             for (long operation = 1; cut; operation++) {
                 SnapshotRun run = new SnapshotRun(new SimDisk("sim"), seed);
@@ -110,7 +111,7 @@ class SnapshotCrashTest {
      * unsynced data.
      */
     private static void failFromOneOn(int from, int to) throws IOException {
-        for (int seed = from; seed < to; seed++) {
+        for (int seed = from; seed < from + Seeds.count(to - from); seed++) {
             for (long operation = 1; ; operation++) {
                 SnapshotRun run = new SnapshotRun(new SimDisk("sim"), seed);
                 long failing = operation;
@@ -137,7 +138,7 @@ class SnapshotCrashTest {
      */
     private static void failOnce(int from, int to) throws IOException {
         int failures = 0;
-        for (int seed = from; seed < to; seed++) {
+        for (int seed = from; seed < from + Seeds.count(to - from); seed++) {
             for (long operation = 1; ; operation++) {
                 SnapshotRun run = new SnapshotRun(new SimDisk("sim"), seed);
                 long failing = operation;

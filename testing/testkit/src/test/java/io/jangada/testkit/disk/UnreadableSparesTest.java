@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * entries.
  */
 class UnreadableSparesTest {
-    private static final int RUNS = 40;
+    private static final int RUNS = Seeds.count(40);
     private static final int BATCHES = 120;
 
     private final SimDisk disk = new SimDisk("sim");

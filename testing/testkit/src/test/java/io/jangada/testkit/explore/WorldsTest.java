@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -13,8 +14,15 @@ class WorldsTest {
     private static final int REPLAYS = 20;
 
     @TestFactory
+    @Tag("slow")
     Stream<DynamicTest> noScheduleWithinTheSmallBoundsBreaksARule() {
         return selected(false).stream().map(world -> DynamicTest.dynamicTest(world.name(), () -> search(world)));
+    }
+
+    /** The sample of {@code mvn verify}. */
+    @Test
+    void theFirstWorldBreaksNoRule() {
+        assertThat(search(selected(false).get(0))).isPositive();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.jangada.testkit.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import io.jangada.testkit.history.CheckResult.Verdict;
 import io.jangada.testkit.history.RegisterModel.Append;
 import io.jangada.testkit.history.RegisterModel.Get;
@@ -139,7 +140,7 @@ class LinearizabilityCheckerTest {
     void agreesWithBruteForceOnTextsThatOnlyGrow() {
         BruteForce<String, Op, String> oracle = new BruteForce<>(new RegisterModel());
         int violations = 0;
-        int total = 20_000;
+        int total = Seeds.count(20_000);
         for (int seed = 0; seed < total; seed++) {
             List<Operation<Op, String>> history = growingHistory(new SplittableRandom(seed));
             boolean expected = oracle.linearizable(history);
@@ -204,7 +205,7 @@ class LinearizabilityCheckerTest {
     void agreesWithBruteForceOnThousandsOfSmallHistories() {
         BruteForce<String, Op, String> oracle = new BruteForce<>(new RegisterModel());
         int violations = 0;
-        int total = 20_000;
+        int total = Seeds.count(20_000);
         for (int seed = 0; seed < total; seed++) {
             List<Operation<Op, String>> history = smallHistory(new SplittableRandom(seed));
             boolean expected = oracle.linearizable(history);

@@ -2,6 +2,7 @@ package io.jangada.testkit.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import io.jangada.testkit.history.CheckResult.Verdict;
 import io.jangada.testkit.history.VersionedRegisterModel.Answer;
 import io.jangada.testkit.history.VersionedRegisterModel.Delete;
@@ -99,7 +100,7 @@ class VersionedRegisterModelTest {
     void agreesWithBruteForce() {
         BruteForce<VersionedRegisterModel.State, Op, Answer> oracle = new BruteForce<>(new VersionedRegisterModel());
         int good = 0;
-        for (int seed = 0; seed < 10_000; seed++) {
+        for (int seed = 0; seed < Seeds.count(10_000); seed++) {
             List<Operation<Op, Answer>> history = smallHistory(new SplittableRandom(seed));
             boolean expected = oracle.linearizable(history);
             good += expected ? 1 : 0;
@@ -107,7 +108,7 @@ class VersionedRegisterModelTest {
                     .as("seed %s: %s", seed, history)
                     .isEqualTo(expected);
         }
-        assertThat(good).isBetween(1_000, 9_000);
+        assertThat(good).isBetween(Seeds.count(1_000), Seeds.count(9_000));
     }
 
     private static List<Operation<Op, Answer>> smallHistory(SplittableRandom random) {

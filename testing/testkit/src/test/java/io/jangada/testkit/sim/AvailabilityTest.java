@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
@@ -10,12 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** With five members, a failure that does not heal stops progress for a few election timeouts at most. */
-@Tag("slow")
 class AvailabilityTest {
     @ParameterizedTest
     @EnumSource(LastingFailure.class)
     void progressStopsForAFewElectionTimeoutsAtMost(LastingFailure failure) {
-        distribution(failure, 1, 10);
+        distribution(failure, 1, Seeds.count(10));
     }
 
     /** Uses new seeds in each run, and prints the first one. */
@@ -24,7 +24,7 @@ class AvailabilityTest {
     @Tag("long")
     void progressStopsForAFewElectionTimeoutsAtMostInFreshSeeds(LastingFailure failure) {
         long fresh = ThreadLocalRandom.current().nextLong(1_000_000, 1_000_000_000_000L);
-        distribution(failure, Long.getLong("sim.from", fresh), 4_000);
+        distribution(failure, Long.getLong("sim.from", fresh), Seeds.count(4_000));
     }
 
     private static void distribution(LastingFailure failure, long first, int count) {

@@ -7,6 +7,7 @@ import io.jangada.api.GroupId;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SharedLog;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class CrowdedLogTest {
     private static final int GROUPS = 90;
     private static final int STARTS = 12;
-    private static final int SEEDS = Integer.getInteger("sim.count", 10);
+    private static final int SEEDS = Integer.getInteger("sim.count", Seeds.count(10));
 
     @Test
     void eachGroupKeepsItsTermIfOneCompleteTableSurvives() throws IOException {

@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ class DecayTest {
     void firstSeeds() throws Exception {
         Long seed = Long.getLong("decay.seed");
         if (seed == null) {
-            runSeeds(1, 25);
+            runSeeds(1, Seeds.count(25));
         } else {
             replay(seed);
         }
@@ -35,7 +36,7 @@ class DecayTest {
     @Test
     @Tag("long")
     void moreSeeds() throws Exception {
-        runSeeds(26, 275);
+        runSeeds(26, Seeds.count(275));
     }
 
     /** Uses new seeds in each run, and prints the first one. {@code -Dsim.from} repeats them. */
@@ -43,15 +44,15 @@ class DecayTest {
     @Tag("long")
     void fiveThousandFreshSeeds() throws Exception {
         long fresh = ThreadLocalRandom.current().nextLong(1_000_000, 1_000_000_000_000L);
-        runSeeds(Long.getLong("sim.from", fresh), Long.getLong("sim.count", 5_000));
+        runSeeds(Long.getLong("sim.from", fresh), Long.getLong("sim.count", Seeds.count(5_000)));
     }
 
     /** Runs the first seeds, or those of {@code -Dsim.from} and {@code -Dsim.count}. */
     @Test
     @Tag("slow")
     void lostSnapshots() throws Exception {
-        SimStats stats =
-                requireNoViolation(Long.getLong("sim.from", 1), Long.getLong("sim.count", 10), LostSnapshotPlans::of);
+        SimStats stats = requireNoViolation(
+                Long.getLong("sim.from", 1), Long.getLong("sim.count", Seeds.count(10)), LostSnapshotPlans::of);
         assertThat(stats.count(Harm.LOST_BEGINNING)).isGreaterThan(stats.runs() / 2);
     }
 
@@ -97,6 +98,9 @@ class DecayTest {
 
     /** Requires that the damage has really occurred. Otherwise the test would prove nothing. */
     private static void assertCovered(SimStats stats) {
+        if (Seeds.isSample()) {
+            return;
+        }
         for (Harm harm : Harm.values()) {
             assertThat(stats.count(harm)).as("how often %s happened", harm).isGreaterThan(stats.runs() / rarity(harm));
         }

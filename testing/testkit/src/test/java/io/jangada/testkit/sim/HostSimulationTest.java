@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ class HostSimulationTest {
     void firstSeeds() throws Exception {
         Long seed = Long.getLong("hosts.seed");
         if (seed == null) {
-            assertThat(requireNoViolation(1, 20).runs()).isEqualTo(20);
+            assertThat(requireNoViolation(1, Seeds.count(20)).runs()).isEqualTo(Seeds.count(20));
         } else {
             SimReport report = trace(seed);
             assertThat(report.ok()).as(() -> describe(report)).isTrue();
@@ -36,7 +37,8 @@ class HostSimulationTest {
     @Tag("long")
     void freshSeeds() throws Exception {
         long fresh = ThreadLocalRandom.current().nextLong(1_000_000, 1_000_000_000_000L);
-        SimStats stats = requireNoViolation(Long.getLong("sim.from", fresh), Long.getLong("sim.count", 20_000));
+        SimStats stats =
+                requireNoViolation(Long.getLong("sim.from", fresh), Long.getLong("sim.count", Seeds.count(20_000)));
         for (HostEvent event : HostEvent.values()) {
             assertThat(stats.count(event)).as("how often %s happened", event).isGreaterThan(stats.runs() / 200);
         }
@@ -47,7 +49,7 @@ class HostSimulationTest {
 
     @Test
     void theSameSeedGivesTheSameRunToTheLastEvent() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= Seeds.count(3); seed++) {
             SimReport once = Simulation.run(seed, FaultPlan.onHosts(seed), LocalNodeProcess::start);
             SimReport again = Simulation.runWithTrace(seed, FaultPlan.onHosts(seed), LocalNodeProcess::start);
             assertThat(again.traceHash()).as("seed " + seed).isEqualTo(once.traceHash());

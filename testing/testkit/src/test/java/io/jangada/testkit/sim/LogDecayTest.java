@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import io.jangada.testkit.sim.LogDecayRun.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ class LogDecayTest {
     void firstSeeds() {
         Long seed = Long.getLong("log.seed");
         if (seed == null) {
-            runSeeds(1, 100);
+            runSeeds(1, Seeds.count(100));
         } else {
             Outcome outcome = LogDecayRun.of(seed, true);
             outcome.trace().forEach(System.out::println);
@@ -31,7 +32,7 @@ class LogDecayTest {
     @Tag("long")
     void freshSeeds() {
         long fresh = ThreadLocalRandom.current().nextLong(1_000_000, 1_000_000_000_000L);
-        runSeeds(Long.getLong("sim.from", fresh), Long.getLong("sim.count", 20_000));
+        runSeeds(Long.getLong("sim.from", fresh), Long.getLong("sim.count", Seeds.count(20_000)));
     }
 
     private static void runSeeds(long first, long count) {
@@ -49,6 +50,9 @@ class LogDecayTest {
         System.out.printf(
                 "decaying log: %d seeds from %d in %.1f s%n", count, first, (System.nanoTime() - start) / 1e9);
         assertThat(failed).as(() -> describe(failed.get(0))).isEmpty();
+        if (Seeds.isSample()) {
+            return;
+        }
         for (Harm harm : Harm.values()) {
             if (harm != Harm.REPAIRED) {
                 assertThat(stats.count(harm)).as("how often %s happened", harm).isGreaterThan(count / 2);

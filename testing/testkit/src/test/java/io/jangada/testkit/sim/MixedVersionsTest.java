@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulations in which some nodes announce released versions. */
+@Tag("slow")
 class MixedVersionsTest {
     /** The check "Compatibility" fails a run if a node receives a message that its version cannot read. */
     @Test

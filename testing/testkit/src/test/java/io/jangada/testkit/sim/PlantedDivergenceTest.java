@@ -7,6 +7,7 @@ import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.io.ByteArrayOutputStream;
@@ -25,7 +26,7 @@ class PlantedDivergenceTest {
     @Test
     void theComparisonNamesTheMemberThatIsNotDeterministic() {
         int decided = 0;
-        for (long seed = 1; seed <= Long.getLong("sim.count", 40); seed++) {
+        for (long seed = 1; seed <= Long.getLong("sim.count", Seeds.count(40)); seed++) {
             SimWorld world = SimWorld.of(seed, FaultPlan.of(seed), false);
             List<NodeId> members = world.roster().initial().voters();
             NodeId planted = members.get((int) (seed % members.size()));
@@ -40,6 +41,9 @@ class PlantedDivergenceTest {
             }
         }
         System.out.println("alarms that name only the planted member: " + decided);
+        if (Seeds.isSample()) {
+            return;
+        }
         assertThat(decided).isGreaterThan(2);
     }
 

@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,21 +21,12 @@ class SimulationTest {
     private static final Path TRACES = Path.of("target", "simulation");
     private static final List<Deed> EXCUSES = List.of(Deed.GROUP_LOST, Deed.NO_HEALTHY_MAJORITY);
 
-    /** These seeds are too few to contain each kind of fault. */
-    @Test
-    void aSampleOfSeeds() throws Exception {
-        if (Long.getLong("sim.seed") == null) {
-            assertThat(requireNoViolation(1, 30).runs()).isEqualTo(30);
-        }
-    }
-
     /** Runs the first seeds, or the seed in {@code -Dsim.seed} with a trace. */
     @Test
-    @Tag("slow")
     void firstSeeds() throws Exception {
         Long seed = Long.getLong("sim.seed");
         if (seed == null) {
-            runSeeds(1, 100);
+            runSeeds(1, Seeds.count(100));
         } else {
             replay(seed);
         }
@@ -43,7 +35,7 @@ class SimulationTest {
     @Test
     @Tag("long")
     void moreSeeds() throws Exception {
-        runSeeds(101, 400);
+        runSeeds(101, Seeds.count(400));
     }
 
     /** Uses new seeds in each run, and prints the first one. {@code -Dsim.from} repeats them. */
@@ -51,7 +43,7 @@ class SimulationTest {
     @Tag("long")
     void tenThousandFreshSeeds() throws Exception {
         long fresh = ThreadLocalRandom.current().nextLong(1_000_000, 1_000_000_000_000L);
-        runSeeds(Long.getLong("sim.from", fresh), Long.getLong("sim.count", 10_000));
+        runSeeds(Long.getLong("sim.from", fresh), Long.getLong("sim.count", Seeds.count(10_000)));
     }
 
     private static void replay(long seed) throws IOException {
@@ -102,6 +94,9 @@ class SimulationTest {
 
     /** Requires that the faults have really occurred. Otherwise the test would prove nothing. */
     private static void assertCovered(SimStats stats) {
+        if (Seeds.isSample()) {
+            return;
+        }
         for (Fault fault : Fault.values()) {
             // Nodes are wiped only if the protocol can tolerate it.
             long least = fault == Fault.WIPE ? stats.runs() / 20 : stats.runs() / 5;

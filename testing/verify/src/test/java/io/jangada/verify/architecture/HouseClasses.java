@@ -25,7 +25,8 @@ final class HouseClasses {
         return new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.contains(GENERATED) && !location.contains(COPIES))
-                .withImportOption(location -> !location.contains("/io/jangada/ports/"))
+                .withImportOption(location ->
+                        !location.contains("/io/jangada/ports/") && !location.contains("/io/jangada/seeds/"))
                 .importPackages("io.jangada");
     }
 

@@ -4,22 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.verify.SourceTree;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that no setting switches off a rule of the build or a test. Checkstyle checks the sources. */
+@Tag("slow")
 final class NothingSuppressedTest {
     private static final Pattern SWITCH = Pattern.compile("<(checkstyle\\.|spotless\\.\\w+\\.)?skip>true|<skipTests>"
             + "|maven.test.(skip|failure)|FailureIgnore|<fails?On\\w+>false|Suppress\\w*Filter|suppressionsLocation"
             + "|rerunFailing|-XepDisableAll|-Xlint:none|-Xep:\\w+:(OFF|WARN)");
 
-    /** Decision 0001 has the reasons. The profile that formats the code needs no Checkstyle. */
+    /** Decision 0001 has the reasons. */
     @Test
     void onlyTheListedRulesAreOff() {
         assertThat(SourceTree.files(".xml").stream().flatMap(file -> SWITCH.matcher(SourceTree.read(file))
                         .results()
                         .map(found -> SourceTree.root().relativize(file) + ": " + found.group())))
                 .containsOnly(
-                        "pom.xml: <checkstyle.skip>true",
                         "pom.xml: -Xep:FutureReturnValueIgnored:OFF",
                         "pom.xml: -Xep:RedundantControlFlow:OFF",
                         "pom.xml: -Xep:StringSplitter:OFF",

@@ -7,6 +7,7 @@ import io.jangada.verify.process.EmbeddedTarget;
 import io.jangada.verify.process.EtcdProcess;
 import io.jangada.verify.process.KvTarget;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * etcd, so its expectations are those of etcd.
  */
 @Timeout(240)
+@Tag("slow")
 final class EtcdctlUsersTest {
     private static final String ROOT = "--user=root:pw";
     private static final String ALICE = "--user=alice:pw";

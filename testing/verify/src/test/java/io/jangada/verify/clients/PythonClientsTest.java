@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the clients of Debian's packages {@code python3-etcd3} (gRPC) and {@code python3-etcd3gw} (JSON). */
 @Timeout(120)
+@Tag("slow")
 final class PythonClientsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -38,7 +38,6 @@ class ServerFailoverTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("counter");
 
     @Test
-    @Tag("slow")
     void twoKillsFailNoIncrement(@TempDir Path folder) {
         killLeaders(2, folder);
     }

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * files, but with IPv6 and the variables of Kubernetes.
  */
 @Timeout(240)
+@Tag("slow")
 final class ContainerTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each parser answers each input with a result or a clear error, within bounded time and memory.
  * {@code docs/internals/fuzzing.md} describes the system properties.
  */
+@Tag("slow")
 final class FuzzTest {
     private static final boolean LONG = Boolean.getBoolean("jangada.long");
     private static final int SECONDS = Integer.getInteger("fuzz.seconds", LONG ? 600 : 0);

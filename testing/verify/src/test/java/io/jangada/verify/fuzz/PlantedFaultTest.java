@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The fuzz tests fail for each kind of fault that they promise to find. */
+@Tag("slow")
 final class PlantedFaultTest {
 
     /** Trusts a length, but only in an input with a magic number, which random bytes never have. */

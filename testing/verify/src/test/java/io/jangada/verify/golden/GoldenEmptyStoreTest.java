@@ -11,10 +11,12 @@ import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.etcd.rpc.TxnRequest;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Golden answers of an empty store, and the headers of all answers. */
+@Tag("slow")
 final class GoldenEmptyStoreTest {
     @ParameterizedTest
     @EnumSource

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Golden answers about users, roles and permissions. Each line is a request: its user, or {@code -}; its path and its
  * JSON, in which keys are in angle brackets; and the answer.
  */
+@Tag("slow")
 final class GoldenUsersTest {
     private static final String MANAGEMENT = """
             - auth/user/add {'password':'a'} -> 3 user name is empty

@@ -3,6 +3,7 @@ package io.jangada.verify.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.model.KeyValue;
+import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,10 +21,10 @@ class KvSimulationTest {
     private long expiredKeys;
 
     @Test
-    void tenSeeds() {
+    void firstSeeds() {
         Long seed = Long.getLong("kv.seed");
         if (seed == null) {
-            run(1, 10);
+            run(1, Seeds.count(10));
         } else {
             assertThat(KvSimulation.run(seed).violations()).isEmpty();
         }
@@ -32,10 +33,11 @@ class KvSimulationTest {
     @Test
     @Tag("long")
     void twoThousandSeeds() {
-        run(Long.getLong("kv.from", 11), Long.getLong("kv.count", 2_000));
+        run(Long.getLong("kv.from", 11), Long.getLong("kv.count", Seeds.count(2_000)));
     }
 
     @Test
+    @Tag("slow")
     void plantedBugsAreFound() {
         assertThat(firstViolation(PlantedBug.FAST_LEASES)).contains("expired early");
         assertThat(firstViolation(PlantedBug.HASTY_PROGRESS))
@@ -81,6 +83,9 @@ class KvSimulationTest {
                 resumes,
                 expiredKeys);
         assertThat(failures).isEmpty();
+        if (Seeds.isSample()) {
+            return;
+        }
         // Otherwise the simulations would prove nothing.
         assertThat(writes).as("answered writes").isGreaterThan(50 * count);
         assertThat(events).as("events").isGreaterThan(100 * count);

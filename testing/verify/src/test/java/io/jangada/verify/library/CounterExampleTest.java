@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ final class CounterExampleTest {
 
     /** Three processes on the class path add numbers in turn. Each prints the sum of all numbers. */
     @Test
+    @Tag("slow")
     void threeProcessesAgreeOnTheClassPath() {
         Path classes = CounterProgram.compile(folder);
         String classPath = classes + File.pathSeparator + LibraryPath.asText();

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the pages for contributors name existing code, and that the index of the decisions is complete. */
+@Tag("slow")
 final class InternalPagesTest {
     private static final Path INTERNALS = SourceTree.root().resolve("docs/internals");
 

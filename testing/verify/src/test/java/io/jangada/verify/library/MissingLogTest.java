@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs without an SLF4J provider print a hint. Each test runs the counter of the README as a process. */
 @Timeout(120)
+@Tag("slow")
 final class MissingLogTest {
     private static final String HINT = "Jangada writes no log";
 
@@ -36,7 +37,6 @@ final class MissingLogTest {
     }
 
     @Test
-    @Tag("slow")
     void withAProviderThereIsALogAndNoHint() {
         String logback = ServerCommand.classPath().stream()
                 .filter(jar -> jar.getFileName().toString().startsWith("logback-"))
@@ -49,7 +49,6 @@ final class MissingLogTest {
 
     /** A user who chooses a provider that writes nothing wants no hint. */
     @Test
-    @Tag("slow")
     void aSilentProviderIsRespected() throws IOException {
         Path services = Files.createDirectories(folder.resolve("silent/META-INF/services"));
         Files.writeString(

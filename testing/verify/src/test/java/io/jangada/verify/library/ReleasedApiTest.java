@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the API of the published modules with the released one, which programs of users need. */
+@Tag("slow")
 final class ReleasedApiTest {
     private static final Path RELEASED = SourceTree.root().resolve("config/released-api.txt");
     private static final Set<String> CURRENT = PublicApi.ofPublishedModules();

@@ -51,9 +51,7 @@ final class ReproducibleBuildTest {
                         "verify",
                         "-Dgpg.skip",
                         "-Djangada.url=https://jangada.invalid/jangada",
-                        "-Dmaven.test.skip",
-                        "-Dspotless.check.skip",
-                        "-Dcheckstyle.skip"),
+                        "-Dmaven.test.skip"),
                 copy,
                 "",
                 Duration.ofMinutes(60));

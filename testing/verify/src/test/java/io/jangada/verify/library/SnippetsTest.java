@@ -15,6 +15,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles each block of Java on the pages of the library. A block may use only the variables that it declares, and the
  * four that {@code docs/library/README.md} introduces.
  */
+@Tag("slow")
 final class SnippetsTest {
     /** Other tests run the code of the first two pages. The others need Spring and a class of the reader. */
     private static final Set<String> OTHER_PAGES = Set.of("tutorial.md", "testing.md", "spring-boot.md", "spring.md");

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ final class StartScriptTest {
     }
 
     @Test
+    @Tag("slow")
     void theVersionHasTheReleaseAndTheCommit() {
         assertThat(succeeds(StartScript.command("--version")))
                 .containsPattern("(?m)^jangada \\Q" + PublishedPomTest.version() + "\\E \\(commit "

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.ports.FreePorts;
+import io.jangada.seeds.Seeds;
 import io.jangada.verify.load.IndexFiller.Shape;
 import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.HealthProbe;
@@ -89,7 +90,7 @@ final class LeastMemoryTest {
     /** {@code -Djangada.firstSeed} and {@code -Djangada.seeds} select other seeds. */
     static LongStream seeds() {
         long first = Long.getLong("jangada.firstSeed", 1);
-        return LongStream.range(first, first + Long.getLong("jangada.seeds", 50));
+        return LongStream.range(first, first + Long.getLong("jangada.seeds", Seeds.count(50)));
     }
 
     @ParameterizedTest
@@ -189,7 +190,11 @@ final class LeastMemoryTest {
                 membership));
         command.addAll(snapshotFlags);
         Path log = folder.resolve("n" + member + ".log");
-        servers.put(member, ChildProcess.start(command, folder, Map.of("JANGADA_MEMORY", "256m"), log));
+        String options = Boolean.getBoolean("jangada.long") ? "" : "-XX:TieredStopAtLevel=1";
+        servers.put(
+                member,
+                ChildProcess.start(
+                        command, folder, Map.of("JANGADA_MEMORY", "256m", "JANGADA_JAVA_OPTS", options), log));
     }
 
     private ChildProcess server(int member) {

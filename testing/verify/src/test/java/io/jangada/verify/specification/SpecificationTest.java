@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the TLA+ specification with TLC, and the pages that describe it. */
+@Tag("slow")
 final class SpecificationTest {
     private static final Path PAGE = Tlc.SPECIFICATION.resolveSibling("specification.md");
     private static final Pattern LINK_TO_A_DEFINITION = Pattern.compile("\\[(\\w+)]\\(([^)#]+\\.tla)#L(\\d+)\\)");

@@ -11,7 +11,9 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("the JVM ignores System.gc() while native code of another test holds an array")
 class EventEncoderTest {
     private static final EventEncoder.Format ALL = new EventEncoder.Format(true, true, Long.MAX_VALUE);
 

@@ -2,6 +2,7 @@ package io.jangada.testkit.lab.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import io.jangada.testkit.lab.LabMode;
 import io.jangada.testkit.lab.LabPart;
 import io.jangada.testkit.lab.LabRun;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the scenarios of the key-value labs. */
 @Execution(ExecutionMode.CONCURRENT)
 class KvLabTest {
-    private static final int SEEDS = 25;
+    private static final int SEEDS = Seeds.count(25);
 
     static Stream<Scenario> scenarios() {
         return KvScenarios.all().stream();

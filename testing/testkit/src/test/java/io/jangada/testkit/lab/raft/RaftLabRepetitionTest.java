@@ -2,6 +2,7 @@ package io.jangada.testkit.lab.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import io.jangada.testkit.lab.LabMode;
 import io.jangada.testkit.lab.LabRun;
 import io.jangada.testkit.lab.Scenario;
@@ -29,7 +30,7 @@ class RaftLabRepetitionTest {
     void passesEachTimeInVirtualTime() throws Exception {
         long fresh = ThreadLocalRandom.current().nextLong(1_000_000, 1_000_000_000_000L);
         long first = Long.getLong("lab.from", fresh);
-        int count = Integer.getInteger("lab.count", COUNT);
+        int count = Integer.getInteger("lab.count", Seeds.count(COUNT));
         long last = first + count - 1;
         System.out.printf("labs: each scenario with the seeds from %d to %d%n", first, last);
         List<String> failures = new ArrayList<>();

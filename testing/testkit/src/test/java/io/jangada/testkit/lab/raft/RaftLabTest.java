@@ -2,6 +2,7 @@ package io.jangada.testkit.lab.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import io.jangada.testkit.lab.LabMode;
 import io.jangada.testkit.lab.LabPart;
 import io.jangada.testkit.lab.LabRun;
@@ -35,7 +36,7 @@ class RaftLabTest {
     }
 
     private static List<LabRun> run(Scenario scenario, int seeds) {
-        return LongStream.rangeClosed(1, seeds)
+        return LongStream.rangeClosed(1, Seeds.count(seeds))
                 .mapToObj(seed -> LabRun.of(scenario, LabMode.VIRTUAL, seed, Trace.NONE))
                 .toList();
     }

@@ -10,9 +10,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>jangada-test-ports</artifactId>
-  <name>Jangada test ports</name>
-  <description>Free ports for the tests of all modules. Not published.</description>
+  <artifactId>jangada-test-support</artifactId>
+  <name>Jangada test support</name>
+  <description>Free ports and seed counts for the tests of all modules. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
