@@ -11,7 +11,7 @@ if errorlevel 1 exit /b 2
 if exist "%_target%\jangada-built" goto run
 
 if not defined JANGADA_MVN set JANGADA_MVN=mvn
->&2 echo Building jangada-cli (first use; about a minute, plus downloads) ...
+>&2 echo Building jangada-cli (first use; up to a minute, plus downloads) ...
 set _skip=-Dmaven.test.skip -Dflatten.skip
 pushd "%_root%"
 rem Maven's script finds its folder only if its name has no quotes or is a whole path.

@@ -101,7 +101,7 @@
     <jangada.seeds.percent>10</jangada.seeds.percent>
     <!-- The output of tests is in target/surefire-reports. The console has the failures and the totals of each module. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <surefire.printSummary>false</surefire.printSummary>
+    <jangada.only.totals>true</jangada.only.totals>
     <!-- The JVMs that run the test classes of a module side by side. -->
     <jangada.test.forks>1</jangada.test.forks>
     <jangada.test.args></jangada.test.args>
@@ -408,6 +408,9 @@
             <forkCount>${jangada.test.forks}</forkCount>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <statelessTestsetInfoReporter>
+              <disable>${jangada.only.totals}</disable>
+            </statelessTestsetInfoReporter>
             <excludedGroups>${jangada.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <jangada.long>${jangada.long}</jangada.long>
@@ -566,7 +569,7 @@
         <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
+        <jangada.only.totals>false</jangada.only.totals>
       </properties>
     </profile>
     <profile>
@@ -576,7 +579,7 @@
         <jangada.excluded.tags>release | long</jangada.excluded.tags>
         <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
-        <surefire.printSummary>true</surefire.printSummary>
+        <jangada.only.totals>false</jangada.only.totals>
       </properties>
       <build>
         <pluginManagement>
@@ -766,7 +769,7 @@
         <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
+        <jangada.only.totals>false</jangada.only.totals>
       </properties>
     </profile>
   </profiles>
