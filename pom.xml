@@ -99,9 +99,8 @@
     <jangada.verify.only.tests>true</jangada.verify.only.tests>
     <!-- Scales the number of seeds of all random tests. CI runs 100 percent. -->
     <jangada.seeds.percent>10</jangada.seeds.percent>
-    <!-- The output of tests is in target/surefire-reports. The console has the failures and the totals of each module. -->
+    <!-- The output of tests is in target/surefire-reports. The console has the progress, the failures and the totals. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <jangada.only.totals>true</jangada.only.totals>
     <!-- The JVMs that run the test classes of a module side by side. -->
     <jangada.test.forks>1</jangada.test.forks>
     <jangada.test.args></jangada.test.args>
@@ -408,9 +407,6 @@
             <forkCount>${jangada.test.forks}</forkCount>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
-            <statelessTestsetInfoReporter>
-              <disable>${jangada.only.totals}</disable>
-            </statelessTestsetInfoReporter>
             <excludedGroups>${jangada.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <jangada.long>${jangada.long}</jangada.long>
@@ -569,7 +565,6 @@
         <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <jangada.only.totals>false</jangada.only.totals>
       </properties>
     </profile>
     <profile>
@@ -579,7 +574,6 @@
         <jangada.excluded.tags>release | long</jangada.excluded.tags>
         <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
-        <jangada.only.totals>false</jangada.only.totals>
       </properties>
       <build>
         <pluginManagement>
@@ -769,7 +763,6 @@
         <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <jangada.only.totals>false</jangada.only.totals>
       </properties>
     </profile>
   </profiles>

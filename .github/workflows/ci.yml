@@ -49,4 +49,4 @@ jobs:
           cache: maven
       - run: ${{ matrix.launcher }} --version
       # The tests of jangada-verify need the tools of Linux.
-      - run: mvn -B --fail-at-end -pl '!:jangada-verify' verify
+      - run: mvn -B --fail-at-end -pl '!:jangada-verify' verify '-Djangada.verify.only.tests=false'

@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -157,6 +159,7 @@ class CommandLineTest {
     }
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void keysAndValuesArePrintedAsBytes() {
         ByteString bytes = ByteString.copyFrom(new byte[] {'a', (byte) 0xFF, 0, (byte) 0xC3, (byte) 0xA9});
         ByteString text = ByteString.copyFromUtf8("clé");

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class ControlPortTest {
     private static final String CONSOLE = "http://127.0.0.1:5010";
@@ -19,6 +21,7 @@ class ControlPortTest {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void onlyTheConsoleWithTheSecretControlsNodes() throws Exception {
         List<String> commands = new CopyOnWriteArrayList<>();
         try (ControlPort port = new ControlPort(

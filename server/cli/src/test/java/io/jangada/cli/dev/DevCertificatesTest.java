@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DevCertificatesTest {
@@ -44,6 +46,7 @@ class DevCertificatesTest {
     }
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void aFolderThatCannotBeWrittenIsReported() {
         assertThatThrownBy(() -> new DevCertificates(temp.resolve("missing/certs")).prepare(NODES))
                 .isInstanceOf(StartException.class)

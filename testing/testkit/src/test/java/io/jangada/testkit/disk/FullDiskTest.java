@@ -15,6 +15,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.seeds.Seeds;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SnapshotFiles;
@@ -292,7 +293,7 @@ class FullDiskTest {
     void theDiskIsFullAtEveryPointOfARunWithSnapshots() throws IOException {
         int full = 0;
         for (long capacity = 16_500; capacity < 80_000; capacity += 257) {
-            for (long seed = 1; seed <= 3; seed++) {
+            for (long seed = 1; seed <= Seeds.count(3); seed++) {
                 SnapshotRun run = new SnapshotRun(new SimDisk("sim"), seed);
                 run.disk.setCapacity(capacity);
                 try {
@@ -306,6 +307,6 @@ class FullDiskTest {
             }
         }
         System.out.println("FullDiskTest: " + full + " runs ended on a full disk; no durable data was lost");
-        assertThat(full).isGreaterThan(250);
+        assertThat(full).isGreaterThan(Seeds.count(250));
     }
 }

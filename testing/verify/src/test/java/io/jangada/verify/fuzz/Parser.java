@@ -18,7 +18,7 @@ enum Parser {
 
     private final Class<? extends FuzzTarget> type;
 
-    /** The number of inputs in the seeded run of each build. */
+    /** The number of inputs in the seeded run. */
     final int shortRunInputs;
 
     Parser(Class<? extends FuzzTarget> type, int shortRunInputs) {
