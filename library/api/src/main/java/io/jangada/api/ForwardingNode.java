@@ -92,6 +92,16 @@ public abstract class ForwardingNode<R> implements RaftNode<R> {
     }
 
     @Override
+    public CompletableFuture<NodeId> requestTransfer(NodeId target, Duration timeout) {
+        return node.requestTransfer(target, timeout);
+    }
+
+    @Override
+    public Observation whileLeading(Consumer<? super Leadership<R>> job) {
+        return node.whileLeading(job);
+    }
+
+    @Override
     public void abortTransfer() {
         node.abortTransfer();
     }

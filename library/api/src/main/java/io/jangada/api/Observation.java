@@ -1,6 +1,9 @@
 package io.jangada.api;
 
-/** The registration of an observer with {@link RaftNode#observe}. Thread-safe. */
+/**
+ * The registration of an observer with {@link RaftNode#observe}, or of a job with {@link RaftNode#whileLeading}.
+ * Thread-safe.
+ */
 public interface Observation extends AutoCloseable {
 
     /** Returns the number of events that the observer has missed because it was too slow. */

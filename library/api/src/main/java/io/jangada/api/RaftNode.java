@@ -45,6 +45,9 @@ public interface RaftNode<R> extends AutoCloseable {
      * <p>The future completes when the command is durable on a majority of the voters and applied on this node. A later
      * {@link #read} on this node therefore includes it. A follower forwards the command to the leader.
      *
+     * <p>The commands of one node take effect in the order of their calls, or fail. A failed command does not stop the
+     * later ones. Cancelling the future does not withdraw the command.
+     *
      * <p>The future fails with an {@link io.jangada.api.error.OutcomeUnknownException} if the command could still take
      * effect, for example after its timeout. A change of the leader alone rarely causes that. Repeat it only if it may
      * take effect twice, or use {@code io.jangada.session.Session}.
@@ -88,9 +91,9 @@ public interface RaftNode<R> extends AutoCloseable {
     /**
      * Replicates several commands, which costs less than a call for each of them.
      *
-     * <p>Each command has an outcome of its own. On the leader, the commands take effect in the order of the list, and
-     * no other command comes between them. A follower forwards each command separately, so the order can change if the
-     * connection to the leader breaks.
+     * <p>Each command has an outcome of its own, and they take effect in the order of the list. If this node leads, no
+     * other command comes between them. So they fail with a {@link io.jangada.api.error.NotLeaderException} if the
+     * leadership moves first.
      *
      * @param commands the commands, which are copied
      * @return the futures of the commands, in the order of the list
@@ -113,7 +116,9 @@ public interface RaftNode<R> extends AutoCloseable {
      * least. This call writes nothing to the log and is always safe to retry.
      *
      * <p>Call this after the node has become the leader and before you act on its state: a new leader may not have
-     * applied all committed commands yet.
+     * applied all committed commands yet. If the node then appends a command or a membership change and the next leader
+     * discards it, the call fails instead of being repeated. Prefer {@link #whileLeading}, which also rejects the
+     * commands of a node that has already lost its leadership.
      *
      * @param timeout the time until the future fails
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
@@ -174,6 +179,41 @@ public interface RaftNode<R> extends AutoCloseable {
      *     not lag behind
      */
     CompletableFuture<NodeId> transferLeadership(NodeId target, Duration timeout);
+
+    /**
+     * Asks the leader to transfer its leadership, and returns the new leader. Any node accepts the call, and repeats
+     * the request until it sees the target lead. The leader waits while the target is unfit to lead, for example with a
+     * full disk.
+     *
+     * <p>The future fails with a {@link io.jangada.api.error.TransferFailedException} if the target is no voter that
+     * may lead, and with an {@link io.jangada.api.error.OutcomeUnknownException} after the timeout.
+     *
+     * @param target the new leader, or {@link NodeId#NONE} for any other voter than the current leader
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default CompletableFuture<NodeId> requestTransfer(NodeId target, Duration timeout) {
+        throw new UnsupportedOperationException(getClass() + " cannot request transfers");
+    }
+
+    /**
+     * Adds a job that starts once in each term in which this node leads, after it has applied all commands of earlier
+     * leaders. If the node already leads, the job starts for the current term.
+     *
+     * <pre>{@code
+     * node.whileLeading(leadership -> {
+     *     Future<?> task = executor.submit(() -> assignWork(leadership));
+     *     leadership.ended().thenRun(() -> task.cancel(true));
+     * });
+     * }</pre>
+     *
+     * @param job called on a thread of the node; must not block. If it throws an exception, the node logs it and still
+     *     leads
+     * @return the registration. Closing it ends and removes the job
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default Observation whileLeading(Consumer<? super Leadership<R>> job) {
+        throw new UnsupportedOperationException(getClass() + " has no jobs for leaders");
+    }
 
     /** Aborts the leadership transfer that is in progress, if there is one. */
     void abortTransfer();

@@ -268,4 +268,14 @@ public final class Raft {
     public boolean hasAmpleSpace() {
         return roles.hasAmpleSpace();
     }
+
+    /**
+     * Returns whether this node leads, and a peer may get the leadership by an automatic transfer: it is a voter that
+     * may lead, answers, keeps up with the log, and has not reported that it is unfit.
+     *
+     * @param peer a member, or {@link NodeId#NONE} for any member
+     */
+    public boolean isFitToLead(NodeId peer, long nowNanos) {
+        return roles.isFitToLead(peer, nowNanos);
+    }
 }

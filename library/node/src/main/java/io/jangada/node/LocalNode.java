@@ -3,6 +3,7 @@ package io.jangada.node;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.Leadership;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.NodeStatus;
@@ -271,10 +272,12 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
     @Override
     public CompletableFuture<Long> barrier(Duration timeout) {
-        Request.Read<Long> read = new Request.Read<>(
-                ReadLevel.LINEARIZABLE, applier::appliedIndex, deadlineNanos(requirePositive(timeout)));
-        writer.barrier(read);
-        return read.future;
+        return writer.barrier(deadlineNanos(requirePositive(timeout)));
+    }
+
+    @Override
+    public Observation whileLeading(Consumer<? super Leadership<R>> job) {
+        return writer.whileLeading(requireNonNull(job, "job"));
     }
 
     @Override
@@ -318,13 +321,12 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
     @Override
     public CompletableFuture<NodeId> transferLeadership(NodeId target, Duration timeout) {
-        requireNonNull(target, "target");
-        long timeoutNanos = RequestArguments.nanos(requirePositive(timeout));
-        // The core ends the transfer after the timeout. The future also waits for the election that may follow.
-        long deadlineNanos = deadlineNanos(timeout) + 4 * config.raft().timing().electionTimeoutMaxNanos();
-        GroupOperation.Transfer operation = new GroupOperation.Transfer(target, timeoutNanos, deadlineNanos);
-        writer.operation(operation);
-        return operation.future;
+        return writer.transfer(requireNonNull(target, "target"), false, requirePositive(timeout));
+    }
+
+    @Override
+    public CompletableFuture<NodeId> requestTransfer(NodeId target, Duration timeout) {
+        return writer.transfer(requireNonNull(target, "target"), true, requirePositive(timeout));
     }
 
     @Override

@@ -145,20 +145,16 @@ class BatchesAndBarriersTest {
 
     @Test
     void aBarrierWaitsForARepeatedCommandButNotForLaterOnes() {
-        group.notSent = message -> message instanceof ForwardRequest request && request.command()[0] != 'b';
+        group.connectAsOlderRelease();
+        group.notSent = message -> message instanceof ForwardRequest;
         CompletableFuture<String> earlier = follower.propose(Group.bytes("a"));
         CompletableFuture<Long> barrier = follower.barrier(Duration.ofSeconds(4));
-        CompletableFuture<String> passing = follower.propose(Group.bytes("b"));
         CompletableFuture<String> later = follower.propose(Group.bytes("c"));
-        group.pass(100);
-        group.connectAll();
-        group.pass(100);
-        assertThat(passing).isCompletedWithValue("b#1");
+        group.pass(200);
         assertThat(barrier).isNotDone();
         group.notSent = message -> message instanceof ForwardRequest request && request.command()[0] == 'c';
-        group.connectAll();
         group.pass(100);
-        assertThat(earlier).isCompletedWithValue("a#2");
+        assertThat(earlier).isCompletedWithValue("a#1");
         assertThat(barrier).isCompleted();
         assertThat(later).isNotDone();
     }

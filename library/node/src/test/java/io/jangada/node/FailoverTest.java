@@ -32,6 +32,10 @@ class FailoverTest {
     private final LocalNode<String> one = group.node(idOf(leader).value() % 3 + 1);
     private final LocalNode<String> other = group.node(idOf(one).value() % 3 + 1);
 
+    FailoverTest() {
+        group.connectWithBatches();
+    }
+
     private static NodeId idOf(LocalNode<String> node) {
         return node.status().raft().self();
     }
@@ -53,7 +57,7 @@ class FailoverTest {
 
     /** Proposes equal commands at both followers. Only the first is appended, and only the other follower gets it. */
     private List<CompletableFuture<String>> equalCommands() {
-        group.lost = message -> message.term() == 1
+        group.lost = message -> group.cutOff.isEmpty()
                 && (message.to().equals(idOf(one)) || message.from().equals(idOf(other)));
         List<CompletableFuture<String>> results =
                 List.of(one.propose(Group.bytes("a")), other.propose(Group.bytes("a")));
@@ -189,6 +193,11 @@ class FailoverTest {
         SplittableRandom random = new SplittableRandom(seed);
         Group nodes = new Group(random.nextBoolean() ? 3 : 5, true);
         nodes.elect();
+        if (seed % 4 == 1) {
+            nodes.connectAsOlderRelease();
+        } else if (seed % 2 == 0) {
+            nodes.connectWithBatches();
+        }
         nodes.withoutOrigins = message -> seed % 2 == 1 && random.nextInt(4) == 0;
         List<Message> late = new ArrayList<>();
         nodes.lost = message -> random.nextInt(3) == 0 && late.add(message) && random.nextBoolean();
@@ -231,11 +240,12 @@ class FailoverTest {
     /** An erased leader of an older release does not know what it has appended, and rejects the repetition. */
     @Test
     void theRejectionOfARepeatedCommandProvesNothing() {
+        group.connectAsOlderRelease();
         List<Message> lost = new ArrayList<>();
         group.lost = message -> message.term() == 1 && message.to().equals(idOf(one)) && lost.add(message);
         CompletableFuture<String> result = one.propose(Group.bytes("a"));
         group.settle();
-        group.connectAll();
+        group.connectAsOlderRelease();
         group.settle();
         long id = ((ForwardResponse) lost.get(0)).requestId();
         group.redeliver(new ForwardResponse(idOf(leader), idOf(one), 1, id, ForwardOutcome.NOT_LEADER, 0, 0));

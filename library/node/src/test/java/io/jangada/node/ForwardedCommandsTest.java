@@ -8,6 +8,7 @@ import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
+import io.jangada.core.message.Message;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
@@ -122,5 +123,43 @@ class ForwardedCommandsTest {
         group.connectAll();
         group.pass(200);
         assertThat(command).isCompletedWithValue("a#1");
+    }
+
+    @Test
+    void aBatchAndItsAnswersHaveOneMessageEach() {
+        follower.propose(Group.bytes("first"));
+        group.settle();
+        List<Message> sent = new ArrayList<>();
+        group.lost = message ->
+                (message instanceof ForwardRequest || message instanceof ForwardResponse) && !sent.add(message);
+        List<CompletableFuture<String>> commands = follower.proposeAll(Collections.nCopies(50, Group.bytes("a")));
+        group.settle();
+        assertThat(commands.get(49)).isCompletedWithValue("a#51");
+        assertThat(sent).hasSize(2);
+    }
+
+    @Test
+    void laterCommandsWaitForOneThatTheNetworkHasLost() {
+        follower.propose(Group.bytes("first"));
+        group.settle();
+        group.lost = message -> message instanceof ForwardRequest;
+        follower.propose(Group.bytes("a"));
+        group.settle();
+        group.lost = message -> false;
+        follower.propose(Group.bytes("b"));
+        group.pass(200);
+        assertThat(machineOf(leader).applied).containsExactly("first", "a", "b");
+    }
+
+    @Test
+    void aCommandFailsIfAnOlderLeaderHasAcceptedALaterOne() {
+        group.connectAsOlderRelease();
+        group.notSent = message -> message instanceof ForwardRequest request && request.command()[0] == 'a';
+        List<CompletableFuture<String>> commands = follower.proposeAll(List.of(Group.bytes("a"), Group.bytes("b")));
+        group.settle();
+        group.notSent = message -> false;
+        group.pass(1_000);
+        assertThat(Outcome.failureOf(commands.get(0))).hasMessageContaining("a later command");
+        assertThat(machineOf(leader).applied).containsExactly("b");
     }
 }

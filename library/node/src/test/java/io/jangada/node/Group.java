@@ -18,6 +18,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -352,6 +354,23 @@ public final class Group {
                 receiver.peerConnected(peer, incarnations.getOrDefault(peer, 0L), readsIdentity);
             }
         }));
+    }
+
+    /** Reports connections between nodes that forward each command alone, as release 0.5.0 does. */
+    void connectAsOlderRelease() {
+        connectWith(EnumSet.complementOf(EnumSet.of(PeerFeature.ORDERED_COMMANDS, PeerFeature.GROUP_IDENTITY)));
+    }
+
+    /** Reports connections between nodes that forward batches, so that they need not ask each other. */
+    void connectWithBatches() {
+        connectWith(EnumSet.complementOf(EnumSet.of(PeerFeature.GROUP_IDENTITY)));
+    }
+
+    private void connectWith(Set<PeerFeature> features) {
+        receivers.forEach((id, receiver) -> nodes.keySet().stream()
+                .filter(peer -> !peer.equals(id))
+                .forEach(peer -> receiver.peerConnected(peer, incarnations.getOrDefault(peer, 0L), features)));
+        settle();
     }
 
     /** Delivers a message again. */

@@ -212,6 +212,7 @@ class LocalNodeTest {
         LocalNode<String> leader = group.elect();
         LocalNode<String> follower = group.followerOf(leader);
         List<Message> forwards = new ArrayList<>();
+        group.connectWithBatches();
         group.lost = message -> {
             if (message instanceof ForwardRequest) {
                 forwards.add(message);

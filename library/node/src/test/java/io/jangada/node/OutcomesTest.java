@@ -8,25 +8,13 @@ import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
-import io.jangada.core.RaftStatus;
-import io.jangada.core.config.Options;
-import io.jangada.core.config.RaftConfig;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
-import io.jangada.core.model.Damage;
-import io.jangada.core.model.Membership;
-import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Refusal;
-import io.jangada.node.request.AppendListeners;
-import io.jangada.node.request.OpenProposals;
-import io.jangada.node.request.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,6 +161,7 @@ class OutcomesTest {
         LocalNode<String> follower = group.followerOf(leader);
         group.withoutOrigins = message -> true;
         List<Message> forwards = new ArrayList<>();
+        group.connectWithBatches();
         group.lost = message -> {
             if (message instanceof ForwardRequest) {
                 forwards.add(message);
@@ -213,31 +202,22 @@ class OutcomesTest {
     @Test
     void aCommandThatComesDuringATransferWaitsForTheNextLeader() {
         for (boolean forward : new boolean[] {true, false}) {
-            RaftConfig defaults = RaftConfig.of(NodeId.of(1), Membership.ofVoters(NodeId.of(1), NodeId.of(2)));
-            Options options = Options.DEFAULT.withForwarding(forward);
-            RaftConfig raft = new RaftConfig(
-                    defaults.self(), defaults.membership(), defaults.timing(), defaults.limits(), options);
-            OpenProposals<String> proposals = new OpenProposals<>(NodeConfig.of(raft));
-            Request.Propose<String> proposal =
-                    new Request.Propose<>(Group.bytes("a"), null, Long.MAX_VALUE, new AppendListeners(Runnable::run));
-            proposals.add(1, proposal);
-            proposal.submitted(3, 0);
-            proposals.refused(new Effects.Refused(1, Refusal.NOT_NOW, NodeId.of(1)), 0);
-            assertThat(proposal.isHeld()).isTrue();
-            assertThat(proposal.future).isNotDone();
-            RaftStatus next = new RaftStatus(
-                    NodeId.of(1),
-                    RoleName.FOLLOWER,
-                    4,
-                    NodeId.of(2),
-                    1,
-                    0,
-                    0,
-                    0,
-                    0,
-                    new MembershipAt(0, defaults.membership()),
-                    Damage.NONE);
-            assertThat(proposals.leadershipChanged(next)).containsExactly(proposal);
+            Group group = new Group(3, forward);
+            LocalNode<String> leader = group.elect();
+            NodeId next = group.followerOf(leader).status().raft().self();
+            group.paused.add(next);
+            leader.transferLeadership(next, Duration.ofSeconds(5));
+            group.settle();
+            CompletableFuture<String> command = leader.propose(Group.bytes("a"));
+            group.pass(200);
+            assertThat(command).isNotDone();
+            group.paused.clear();
+            group.pass(100);
+            if (forward) {
+                assertThat(command).isCompletedWithValue("a#1");
+            } else {
+                assertThat(Outcome.failureOf(command)).hasMessageContaining("Retry on node " + next);
+            }
         }
     }
 

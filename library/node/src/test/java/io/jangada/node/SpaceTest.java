@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.StorageSpace;
 import io.jangada.api.error.OverloadedException;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.DiskStall;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.SpaceLevel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -152,5 +154,26 @@ class SpaceTest {
         group.pass(10_000);
         assertThat(group.storage(idOf(leader)).spaceAsked).isEqualTo(1);
         assertThat(leader.status().disk().stall()).isEqualTo(DiskStall.NONE);
+    }
+
+    @Test
+    void aLeaderWithAFullDiskTransfersToTheVoterWithSpace() {
+        measure(SpaceLevel.SCARCE, 800, List.of(group.node(1), group.node(2)));
+        group.pass(5_000);
+        group.elect().transferLeadership(NodeId.of(1), Duration.ofSeconds(5));
+        long term = group.node(1).status().raft().term();
+        group.pass(30_000);
+        assertThat(group.node(3).status().raft().leads()).isTrue();
+        assertThat(group.node(3).status().raft().term()).isEqualTo(term + 2);
+        CompletableFuture<NodeId> request = group.node(2).requestTransfer(NodeId.of(2), Duration.ofSeconds(3));
+        group.pass(3_000);
+        assertThat(Outcome.failureOf(request)).hasMessageContaining("free disk space");
+    }
+
+    @Test
+    void theLeadershipStaysIfAllDisksAreFull() {
+        RaftStatus before = electWithAll(SpaceLevel.SCARCE, 800).status().raft();
+        group.pass(30_000);
+        assertThat(group.elect().status().raft().term()).isEqualTo(before.term());
     }
 }

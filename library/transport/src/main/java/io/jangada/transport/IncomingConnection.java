@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class IncomingConnection extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingConnection.class);
+    private static final long PROGRESS_INTERVAL_NANOS = 50_000_000;
 
     private final TransportContext context;
     private final Peers peers;
@@ -52,6 +53,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
     private volatile String host = "?";
     private String end = "closed by the peer";
     private boolean ended;
+    private long progressAtNanos = System.nanoTime();
     private volatile @Nullable Greeting accepted;
     private volatile @Nullable InetSocketAddress announcedAddress;
     private volatile @Nullable Announcement announcement;
@@ -205,6 +207,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
             while (in.readableBytes() >= FrameLayout.LENGTH_BYTES) {
                 int size = FrameLayout.sizeOf(in.getInt(in.readerIndex()), maxFrameBytes);
                 if (in.readableBytes() < size) {
+                    reportProgress(startNanos);
                     return;
                 }
                 decoder.decodeAll(in.internalNioBuffer(in.readerIndex(), size), decoded);
@@ -222,6 +225,17 @@ final class IncomingConnection extends ByteToMessageDecoder {
             context.counters().receivedBytes.add(bytes);
             context.counters().of(peer).receivedBytes.add(bytes);
             context.receivers().decodingNanos.add(System.nanoTime() - startNanos);
+        }
+    }
+
+    /** Snapshots do not count, because no heartbeat waits after them. */
+    private void reportProgress(long nowNanos) {
+        Greeting greeting = accepted;
+        if (nowNanos - progressAtNanos >= PROGRESS_INTERVAL_NANOS
+                && greeting != null
+                && greeting.kindCode() != ConnectionKind.BULK.code()) {
+            progressAtNanos = nowNanos;
+            context.receivers().peerSending(peer);
         }
     }
 

@@ -112,6 +112,8 @@ final class NetThreads {
         if (epoll) {
             int millis = timing.deadPeerTimeoutMillis();
             config.setOption(EpollChannelOption.TCP_USER_TIMEOUT, millis);
+            // Otherwise the kernel accepts megabytes, and then nothing for so long that a slow link looks stalled.
+            config.setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) WATER_MARK.low());
             config.setOption(EpollChannelOption.TCP_KEEPIDLE, Math.max(1, millis / 2_000));
             config.setOption(EpollChannelOption.TCP_KEEPINTVL, Math.max(1, millis / 4_000));
             config.setOption(EpollChannelOption.TCP_KEEPCNT, 2);

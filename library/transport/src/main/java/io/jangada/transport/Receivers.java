@@ -10,6 +10,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.Frame;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -77,6 +78,18 @@ final class Receivers {
             receiver.peerConnected(peer, connection.peerIncarnation(), announced.features());
         } catch (RuntimeException e) {
             failed(receiver, "new connection to node " + peer, e);
+        }
+    }
+
+    /** Reports arriving bytes. A host can have thousands of groups, so only its heartbeats, group 0, get the report. */
+    void peerSending(NodeId peer) {
+        MessageReceiver host = byGroup.get(new GroupId(0));
+        for (MessageReceiver receiver : host == null ? all() : List.of(host)) {
+            try {
+                receiver.peerSending(peer);
+            } catch (RuntimeException e) {
+                failed(receiver, "report of bytes from node " + peer, e);
+            }
         }
     }
 

@@ -22,4 +22,10 @@ public final class ChangeRefusedException extends RaftException {
     public ChangeRefusal reason() {
         return reason;
     }
+
+    /** Returns true, except after {@link ChangeRefusal#CATCH_UP_FAILED}: the new member then remains as a learner. */
+    @Override
+    public boolean hadNoEffect() {
+        return reason != ChangeRefusal.CATCH_UP_FAILED;
+    }
 }

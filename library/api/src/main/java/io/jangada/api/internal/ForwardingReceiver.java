@@ -65,4 +65,9 @@ public abstract class ForwardingReceiver implements MessageReceiver {
     public void peerUnreachable(NodeId peer) {
         receiver.peerUnreachable(peer);
     }
+
+    @Override
+    public void peerSending(NodeId peer) {
+        receiver.peerSending(peer);
+    }
 }

@@ -66,6 +66,12 @@ public interface MessageReceiver {
     default void peerUnreachable(NodeId peer) {}
 
     /**
+     * Called about every 50 ms while bytes of a peer arrive and its next message is incomplete. Without this call, a
+     * message that needs longer than an election timeout causes an election. Safety does not depend on it.
+     */
+    default void peerSending(NodeId peer) {}
+
+    /**
      * Called if the transport has dropped a message of this node before it sent any byte of it, for example because
      * there is no connection. The peer will certainly never receive the message. Can be called during
      * {@link Transport#send}.

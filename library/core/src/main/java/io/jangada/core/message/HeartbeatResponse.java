@@ -5,11 +5,11 @@ import io.jangada.core.model.NodeId;
 /**
  * The response to a {@link HeartbeatRequest}. It confirms the leader of this term in this round.
  *
- * @param round the round of the request; 0 if the request had an older term, which confirms nothing
+ * @param round the round of the request; 0 without a request of this term, which confirms nothing
  * @param lastLogIndex the last entry in the log, durable or not. It only helps the leader to detect lost appends
  * @param appliedIndex the last entry that the state machine has applied; -1 if it is unknown. The node sets it
  * @param delayNanos how slow the process or the disk of the sender has recently been; -1 if it is unknown, and
- *     {@link Long#MAX_VALUE} if the sender has transferred its leadership for that reason. The node sets it
+ *     {@link Long#MAX_VALUE} if the sender is unfit to lead. The node sets it
  */
 public record HeartbeatResponse(
         NodeId from, NodeId to, long term, long round, long lastLogIndex, long appliedIndex, long delayNanos)

@@ -23,5 +23,7 @@ public enum PeerFeature {
     /** Notices that show to which group a log belongs. */
     HISTORIES,
     /** Notices with the digest or the version of a state machine. */
-    DIGESTS
+    DIGESTS,
+    /** Forwarded commands in batches that keep their order, and forwarded requests for a leadership transfer. */
+    ORDERED_COMMANDS
 }

@@ -25,7 +25,7 @@ public final class HeartbeatRounds {
         boolean confirmed;
         long confirmedAtNanos;
 
-        /** A contact outside of this group shows that a node is alive, but proves nothing for reads and leases. */
+        /** A contact shows that a node is alive, but proves nothing for reads and leases. */
         boolean hasContact;
 
         long contactAtNanos;
@@ -39,6 +39,7 @@ public final class HeartbeatRounds {
     private final EntryTimes entries;
     private final long startNanos;
     private long round;
+    private boolean hasContacts;
 
     /**
      * Creates the rounds of a leader that has just been elected. The election counts as a confirmation.
@@ -130,19 +131,25 @@ public final class HeartbeatRounds {
 
     /** See {@link io.jangada.core.Raft#contact}. */
     public void contact(NodeId node, long atNanos) {
+        hasContacts = true;
+        progressed(node, atNanos);
+    }
+
+    /**
+     * Records that news of a node has arrived. On a slow link, it can answer a message that is many timeouts old. So it
+     * counts as a contact, and proves nothing for reads and leases.
+     */
+    public void progressed(NodeId node, long atNanos) {
         Heard known = update(node);
-        known.hasContact = true;
-        known.contactAtNanos = atNanos;
+        if (!known.hasContact || atNanos - known.contactAtNanos > 0) {
+            known.hasContact = true;
+            known.contactAtNanos = atNanos;
+        }
     }
 
     /** Returns whether any {@link #contact} was reported. */
     public boolean hasContacts() {
-        for (Heard known : heard.values()) {
-            if (known.hasContact) {
-                return true;
-            }
-        }
-        return false;
+        return hasContacts;
     }
 
     /** Returns the time since a majority was heard. Contacts count, so a lease must not depend on the result. */

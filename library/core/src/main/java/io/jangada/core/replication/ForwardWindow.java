@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * The sender of a rejected request gets no answer and treats the outcome as unknown.
  */
-final class ForwardWindow {
+public final class ForwardWindow {
     private static final int SIZE = 1 << 16;
     private static final int OPEN_RUNS = 8;
     private static final int CLOSED_RUNS = 1 << 16;
@@ -34,8 +34,14 @@ final class ForwardWindow {
 
     /** Returns whether this is the first message of the request, and remembers it. */
     boolean firstTime(NodeId from, long requestId) {
-        Seen seen = nodes.computeIfAbsent(from, node -> new Runs()).of((int) (requestId >>> 32));
-        return seen != null && seen.add(requestId & 0xffff_ffffL);
+        Seen seen = runOf(from, requestId);
+        return seen != null && seen.firstTime(requestId);
+    }
+
+    /** Returns the run of this request, or null if it is closed. */
+    @Nullable
+    Seen runOf(NodeId from, long requestId) {
+        return nodes.computeIfAbsent(from, node -> new Runs()).of((int) (requestId >>> 32));
     }
 
     /** The runs of one node. */
@@ -67,9 +73,24 @@ final class ForwardWindow {
     }
 
     /** The ids of one run. */
-    private static final class Seen {
+    public static final class Seen {
         private final BitSet ids = new BitSet(SIZE);
         private long highest = -1;
+        private long lastAppended = -1;
+
+        /** Returns whether this is the first message of the request, and remembers it. */
+        public boolean firstTime(long requestId) {
+            return add(requestId & 0xffff_ffffL);
+        }
+
+        /** Returns whether the leader has appended this command or a later one. */
+        public boolean hasReached(long requestId) {
+            return lastAppended >= (requestId & 0xffff_ffffL);
+        }
+
+        public void appended(long requestId) {
+            lastAppended = requestId & 0xffff_ffffL;
+        }
 
         boolean add(long id) {
             if (id <= highest - SIZE) {

@@ -1,6 +1,7 @@
 package io.jangada.core.replication;
 
 import io.jangada.core.message.Message;
+import io.jangada.core.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,5 +37,10 @@ public final class ForwardedRequests {
      */
     public boolean neverAppended(Message request, long requestId) {
         return firstTime(request, requestId);
+    }
+
+    /** Returns the run of a request to the leader of this term, or null if this node does not know its requests. */
+    public ForwardWindow.@Nullable Seen runOf(NodeId from, long inTerm, long requestId) {
+        return window != null && inTerm == term ? window.runOf(from, requestId) : null;
     }
 }

@@ -303,11 +303,9 @@ final class Peer {
         return !inflights.isEmpty();
     }
 
-    /** Probes again if the oldest append has not been answered for an election timeout. */
-    void restartIfUnanswered(Timing timing, long nowNanos) {
-        if (inflights.oldestIsOlderThan(timing.electionTimeoutMinNanos(), nowNanos)) {
-            probeFrom(matchIndex + 1);
-        }
+    /** Returns whether the oldest append has not been answered for an election timeout. */
+    boolean isOverdue(Timing timing, long nowNanos) {
+        return inflights.oldestIsOlderThan(timing.electionTimeoutMinNanos(), nowNanos);
     }
 
     void setLoading(boolean isLoading) {

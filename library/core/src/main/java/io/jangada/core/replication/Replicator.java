@@ -105,6 +105,16 @@ public final class Replicator {
         return peer == null ? 0 : peer.matchIndex();
     }
 
+    /** Returns whether a follower has all committed entries, or has been sent them within an election timeout. */
+    public boolean keepsUp(NodeId node, long nowNanos) {
+        Peer peer = find(node);
+        return peer != null
+                && (peer.matchIndex() >= log.commitIndex()
+                        || (peer.state() == State.REPLICATE
+                                && peer.nextIndex() > log.commitIndex()
+                                && !peer.isOverdue(timing, nowNanos)));
+    }
+
     /** Returns the last entry that is durable on all followers. */
     public long lowestMatchIndex() {
         long lowest = log.lastIndex();
@@ -164,7 +174,8 @@ public final class Replicator {
     }
 
     /**
-     * Repeats unanswered messages: probes at once, other appends after an election timeout. Called with each heartbeat.
+     * Repeats unanswered probes, and probes after appends that are unanswered for an election timeout. Called with each
+     * heartbeat.
      *
      * @param unheardForNanos the time since each node was heard. After an election timeout, a node receives its next
      *     probe only when it has answered a heartbeat
@@ -175,7 +186,16 @@ public final class Replicator {
             peers = open.toArray(new Peer[0]);
         }
         for (Peer peer : peers) {
-            peer.restartIfUnanswered(timing, nowNanos);
+            if (peer.isOverdue(timing, nowNanos)) {
+                if (peer.needsSnapshot()
+                        || unheardForNanos.applyAsLong(peer.id()) >= timing.electionTimeoutMinNanos()) {
+                    peer.restart();
+                } else {
+                    // The link may only be slow. This probe follows the entries, so its response shows whether they are
+                    // lost.
+                    sender.repeatProbe(peer, out);
+                }
+            }
             if (!peer.isProbing() || peer.needsSnapshot()) {
                 sender.send(peer, nowNanos, out);
             } else if (peer.isRemoved() || unheardForNanos.applyAsLong(peer.id()) < timing.electionTimeoutMinNanos()) {

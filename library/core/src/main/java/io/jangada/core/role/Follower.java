@@ -238,6 +238,16 @@ final class Follower extends NonLeader {
                 context.self(), message.from(), context.term(), message.round(), context.log.lastIndex()));
     }
 
+    /** The heartbeats wait after a large message, so its bytes keep this node and the leader in their roles. */
+    @Override
+    public void onPeerSending(Event.PeerSending event) {
+        if (event.peer().equals(leader)) {
+            contact(leader, context.now());
+            context.sendAfterTerm(
+                    new HeartbeatResponse(context.self(), leader, context.term(), 0, context.log.lastIndex()));
+        }
+    }
+
     @Override
     public void onCommitNotice(CommitNotice message) {
         heardFromLeader(message.from());

@@ -87,6 +87,16 @@ final class Leader extends ActiveRole {
         return leaderIsLive() && !transfer.blocksWork();
     }
 
+    /** Returns null while this leader accepts no work. */
+    @Nullable
+    LeaderProposals openProposals() {
+        return acceptsWork() ? proposals : null;
+    }
+
+    boolean isFitSuccessor(NodeId peer, long nowNanos) {
+        return transfer.successors.isFit(peer, nowNanos);
+    }
+
     /** Returns whether this leader has requested another node to start an election. */
     boolean hasRequestedElection() {
         return transfer.hasSentRequest();
@@ -225,8 +235,12 @@ final class Leader extends ActiveRole {
 
     @Override
     public void onHeartbeatResponse(HeartbeatResponse message) {
+        if (message.round() == 0 || message.round() > rounds.answeredRound(message.from())) {
+            rounds.progressed(message.from(), context.now());
+        }
         rounds.answered(message.from(), message.round());
         changes.states().observe(message);
+        transfer.successors.observe(message);
         replicator.onHeartbeatResponse(message, context.now(), context.out());
         reads.confirm(rounds.confirmedRound());
         beginRoundForReads();
@@ -319,6 +333,8 @@ final class Leader extends ActiveRole {
             rounds.entryAcknowledged(message.from(), message.matchIndex());
         }
         if (replicator.onAppendResponse(message, context.now(), context.out())) {
+            rounds.progressed(message.from(), context.now());
+            transfer.successors.reachable(message.from());
             transfer.followerAdvanced();
             advanceCommit();
         }
@@ -364,9 +380,22 @@ final class Leader extends ActiveRole {
         if (context.incarnations.connected(event)) {
             replicator.forget(event.peer());
         }
+        transfer.successors.reachable(event.peer());
         // The peer may have restarted, and then restores its state again.
         changes.states().forget(event.peer()::equals);
         replicator.onPeerConnected(event.peer(), context.now(), context.out());
+    }
+
+    @Override
+    public void onPeerUnreachable(Event.PeerUnreachable event) {
+        transfer.successors.unreachable(event.peer());
+    }
+
+    @Override
+    public void onPeerSending(Event.PeerSending event) {
+        if (context.membership().isMember(event.peer())) {
+            rounds.progressed(event.peer(), context.now());
+        }
     }
 
     @Override

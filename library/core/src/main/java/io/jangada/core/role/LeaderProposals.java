@@ -7,6 +7,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.read.HeartbeatRounds;
+import io.jangada.core.replication.ForwardWindow;
 import io.jangada.core.replication.Origins;
 import io.jangada.core.replication.Replicator;
 import io.jangada.core.step.Event;
@@ -68,19 +69,37 @@ final class LeaderProposals {
         if (!context.forwarded.firstTime(request, request.requestId())) {
             return;
         }
-        if (!acceptsWork) {
+        ForwardWindow.Seen run = context.forwarded.runOf(request.from(), request.term(), request.requestId());
+        if (!acceptsWork || run == null || run.hasReached(request.requestId())) {
             respond(request, ForwardOutcome.NOT_LEADER, 0, 0);
             return;
         }
-        Refusal refusal = refusalOf(request.command());
-        if (refusal != null) {
-            boolean noSpace = refusal == Refusal.NO_SPACE;
-            respond(request, noSpace ? ForwardOutcome.NO_SPACE : ForwardOutcome.OVERLOADED, 0, 0);
-            return;
+        ForwardOutcome outcome = outcomeOf(request.command());
+        if (outcome == ForwardOutcome.APPENDED) {
+            respond(
+                    request,
+                    outcome,
+                    appendForwarded(request.from(), run, request.requestId(), request.command()),
+                    context.term());
+        } else {
+            respond(request, outcome, 0, 0);
         }
-        Entry entry = append(request.command(), Origins.of(request.from(), request.requestId()));
-        respond(request, ForwardOutcome.APPENDED, entry.index(), entry.term());
+    }
+
+    /** Returns {@code APPENDED} if the limits allow this command, and otherwise the reason. */
+    ForwardOutcome outcomeOf(byte[] command) {
+        Refusal refusal = refusalOf(command);
+        if (refusal == null) {
+            return ForwardOutcome.APPENDED;
+        }
+        return refusal == Refusal.NO_SPACE ? ForwardOutcome.NO_SPACE : ForwardOutcome.OVERLOADED;
+    }
+
+    /** Appends a command of another node, and returns its index. */
+    long appendForwarded(NodeId from, ForwardWindow.Seen run, long requestId, byte[] command) {
+        run.appended(requestId);
         hasForwarded = true;
+        return append(command, Origins.of(from, requestId)).index();
     }
 
     /** Sends the forwarded commands of this step together. */

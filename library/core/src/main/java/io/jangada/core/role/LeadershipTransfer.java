@@ -36,7 +36,7 @@ final class LeadershipTransfer {
 
     private final Context context;
     private final Replicator replicator;
-    private final HeartbeatRounds rounds;
+    final Successors successors;
     private final long startNanos;
     private final int waitTimeouts;
     /** True if this node serves whatever its priority: it got the leadership by a transfer, or succeeds itself. */
@@ -64,7 +64,7 @@ final class LeadershipTransfer {
         this.stays = stays;
         this.context = context;
         this.replicator = replicator;
-        this.rounds = rounds;
+        this.successors = new Successors(context, replicator, rounds);
         this.startNanos = context.now();
         this.leaseUsedUntilNanos = context.now();
     }
@@ -179,27 +179,18 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Returns the live voter with the longest log, and of several the one with the highest priority. A member that
-     * never leads is only the last choice of a leader that cannot stay.
+     * Returns the best fit voter. Without one, a leader that is asked or forced to leave takes an unfit one, and only
+     * if forced a member that never leads.
      */
     private NodeId best() {
-        NodeId best = best(0);
-        return best.isNone() && mustLeave() ? best(MemberInfo.NEVER_LEADS) : best;
-    }
-
-    private NodeId best(int lowestPriority) {
-        NodeId best = NodeId.NONE;
-        for (NodeId voter : context.membership().voters()) {
-            boolean possible = !voter.equals(context.self()) && priorityOf(voter) >= lowestPriority && isLive(voter);
-            if (possible && (best.isNone() || isBetter(voter, best))) {
-                best = voter;
-            }
-        }
-        return best;
+        // A witness cannot send a state, so only the voter with the longest log may be able to catch up.
+        NodeId best = context.log.isOfWitness() ? NodeId.NONE : successors.bestFit();
+        best = best.isNone() && leaving != Leaving.IF_POSSIBLE ? successors.lastResort(0) : best;
+        return best.isNone() && mustLeave() ? successors.lastResort(MemberInfo.NEVER_LEADS) : best;
     }
 
     /**
-     * Returns a live voter with a complete log, the state and a higher priority than this node, or {@link NodeId#NONE}.
+     * Returns a fit voter with a complete log, the state and a higher priority than this node, or {@link NodeId#NONE}.
      * Soon after an election the result is always {@code NONE}, so that a target that cannot win causes elections only
      * rarely.
      */
@@ -208,28 +199,14 @@ final class LeadershipTransfer {
             return NodeId.NONE;
         }
         // If any such voter exists, the best one has a complete log too.
-        NodeId best = best();
-        return isComplete(best)
-                        && priorityOf(best) > priorityOf(context.self())
-                        && states.hasState(best)
-                        && !states.limps(best)
+        NodeId best = successors.bestFit();
+        return isComplete(best) && priorityOf(best) > priorityOf(context.self()) && states.hasState(best)
                 ? best
                 : NodeId.NONE;
     }
 
     private int priorityOf(NodeId node) {
         return context.priorityOf(node);
-    }
-
-    private boolean isBetter(NodeId one, NodeId other) {
-        long longer = replicator.matchIndex(one) - replicator.matchIndex(other);
-        return longer > 0 || (longer == 0 && priorityOf(one) > priorityOf(other));
-    }
-
-    private boolean isLive(NodeId node) {
-        return rounds.hasAnswered(node)
-                && rounds.unheardForNanos(node, context.now())
-                        < context.config.timing().electionTimeoutMinNanos();
     }
 
     private boolean isComplete(NodeId node) {

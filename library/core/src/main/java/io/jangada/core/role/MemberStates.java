@@ -4,9 +4,7 @@ import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -32,7 +30,6 @@ final class MemberStates {
     private final Predicate<NodeId> isLive;
     private final long startIndex;
     private final Map<NodeId, Report> reports = new TreeMap<>();
-    private final Set<NodeId> limping = new TreeSet<>();
 
     MemberStates(Context context, Predicate<NodeId> isLive) {
         this.context = context;
@@ -40,17 +37,7 @@ final class MemberStates {
         this.startIndex = context.log.lastIndex();
     }
 
-    /** Returns whether a member was too slow as the leader, and must not get the leadership back yet. */
-    boolean limps(NodeId member) {
-        return limping.contains(member);
-    }
-
     void observe(HeartbeatResponse response) {
-        if (response.delayNanos() == Long.MAX_VALUE) {
-            limping.add(response.from());
-        } else {
-            limping.remove(response.from());
-        }
         if (!isWatched(response.from()) || (response.appliedIndex() < 0 && !mustReport(response.from()))) {
             return;
         }

@@ -29,6 +29,7 @@ public final class Roles {
     private final TermGate gate;
     private final RemovalCheck removal;
     private final FoundingCheck founding;
+    private final ForwardedBatches batches;
     private final Consumer<NodeId> onReplaced;
     /** The last entry that the node has been told to apply. */
     private long lastApplicable;
@@ -39,6 +40,7 @@ public final class Roles {
         this.transitions = new Transitions(context, founding);
         this.gate = new TermGate(context, transitions);
         this.removal = new RemovalCheck(context, transitions, gate);
+        this.batches = new ForwardedBatches(context, transitions);
         this.onReplaced = peer -> transitions.role().replicaReplaced(peer);
         this.lastApplicable = context.log.commitIndex();
     }
@@ -88,6 +90,7 @@ public final class Roles {
                 && (removal.receiveFromHost(message)
                         || !context.replicas.accepts(received, onReplaced)
                         || context.histories.receive(message)
+                        || batches.receive(message)
                         || removal.receive(message)
                         || founding.receive(message));
         if (!handled && gate.receive(message)) {
@@ -213,6 +216,10 @@ public final class Roles {
 
     public void setDraining(Set<NodeId> nodes) {
         context.draining = nodes;
+    }
+
+    public boolean isFitToLead(NodeId peer, long nowNanos) {
+        return transitions.role() instanceof Leader leader && leader.isFitSuccessor(peer, nowNanos);
     }
 
     public boolean hasAmpleSpace() {

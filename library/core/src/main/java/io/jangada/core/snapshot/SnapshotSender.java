@@ -122,7 +122,7 @@ public final class SnapshotSender {
         }
         SnapshotMeta current = snapshot;
         // A started transfer continues even if a newer snapshot exists, as long as entries can follow the old one.
-        if (current == null || wantedOffset == 0 || !source.reachesLog(current)) {
+        if (current == null || (wantedOffset == 0 && window.isEmpty()) || !source.reachesLog(current)) {
             answered &= source.newest().equals(current);
             current = source.newest();
             snapshot = current;

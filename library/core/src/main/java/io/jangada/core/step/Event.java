@@ -115,6 +115,14 @@ public sealed interface Event {
         }
     }
 
+    /** Reports that bytes of a peer arrive, although its next message is not complete. */
+    record PeerSending(NodeId peer) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onPeerSending(this);
+        }
+    }
+
     /** Requests reads under the lease of the leader. Without a lease, they are like {@link Read}. */
     record LeaseRead(List<Long> requestIds) implements Event {
         public LeaseRead {

@@ -58,4 +58,6 @@ public interface EventHandler {
     default void onBootstrap(Event.Bootstrap event) {}
 
     default void onPeerUnreachable(Event.PeerUnreachable event) {}
+
+    default void onPeerSending(Event.PeerSending event) {}
 }

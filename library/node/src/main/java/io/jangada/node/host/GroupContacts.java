@@ -131,8 +131,12 @@ final class GroupContacts {
             if (agrees) {
                 inContact.add(member);
             }
+            // On a slow link, the row of a new leader can wait after its entries.
+            boolean rowWaits = other != null
+                    && other.term() < own.term()
+                    && host.backlogNanos() > 2 * timing().heartbeatIntervalNanos();
             // The end of a contact wakes the loop, so that contact has lasted until the latest heartbeat.
-            if (agrees || inContact.remove(member)) {
+            if (agrees || inContact.remove(member) || rowWaits) {
                 long heardAtNanos = host.heardAtNanos();
                 oldestNanos = heardAtNanos - oldestNanos < 0 ? heardAtNanos : oldestNanos;
                 action.accept(member, heardAtNanos);

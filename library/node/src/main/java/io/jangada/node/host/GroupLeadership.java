@@ -12,6 +12,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.step.Event;
 import io.jangada.node.request.Inbox;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -150,11 +151,17 @@ final class GroupLeadership {
         }
         boolean ready = allows(move, status)
                 && raft.progress(nowNanos).stream().anyMatch(peer -> isReadyTarget(peer, move, status));
-        if (ready) {
+        boolean fit = raft.isFitToLead(move.target, nowNanos);
+        if (ready && (fit || move.urgent)) {
             transport.send(group, new TransferNotice(status.self(), move.target));
-            ofNode.event(new Event.Transfer(NO_REQUEST, move.target, timeoutNanos));
+            // A draining host must leave, so the core chooses the best other voter.
+            ofNode.event(new Event.Transfer(NO_REQUEST, fit ? move.target : NodeId.NONE, timeoutNanos));
         } else {
             move.declined = true;
+            if (ready) {
+                // The report of an idle target can be outdated. The heartbeats of a read update it.
+                ofNode.event(new Event.Read(List.of(NO_REQUEST)));
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.disk.Journal;
@@ -73,6 +74,11 @@ public final class GroupTransport implements Transport {
     @Override
     public void register(GroupId group, MessageReceiver receiver) {
         transport.register(id, new ForwardingReceiver(receiver) {
+            @Override
+            public void peerSending(NodeId peer) {
+                // The bytes may belong to another group, so HostHeartbeats judges them.
+            }
+
             @Override
             public void receive(Message message) {
                 Message content = ExtensionCodec.decode(ReplicaMessage.unwrap(message));

@@ -296,4 +296,9 @@ public final class HostHeartbeats extends SignalledWorker implements MessageRece
             Optional.ofNullable(peers.get(lost.to())).ifPresent(PeerHost::endWait);
         }
     }
+
+    @Override
+    public void peerSending(NodeId peer) {
+        Optional.ofNullable(peers.get(peer)).ifPresent(host -> host.sends(clock.nanoTime()));
+    }
 }

@@ -31,6 +31,7 @@ final class PeerHost {
     private volatile int leaders;
     private volatile List<GroupId> withoutLeader = List.of();
     private volatile long heardAtNanos;
+    private volatile long heartbeatAtNanos;
     private long version;
     private long acknowledged;
     private long sentVersion;
@@ -96,6 +97,7 @@ final class PeerHost {
 
     synchronized void received(HostHeartbeat heartbeat, long nowNanos) {
         answers = true;
+        heartbeatAtNanos = nowNanos;
         acknowledged = heartbeat.acknowledged();
         Map<Long, GroupRow> sent = heartbeat.table();
         awaitsAnswer |= sent != null || heartbeat.version() != version;
@@ -106,6 +108,19 @@ final class PeerHost {
         if (sent != null && heartbeat.version() != version) {
             replace(heartbeat.version(), sent);
         }
+    }
+
+    /** Keeps the table while other bytes of the host arrive, because its heartbeats wait after them. */
+    synchronized void sends(long nowNanos) {
+        if (version != 0) {
+            heardAtNanos = nowNanos;
+            missed = 0;
+        }
+    }
+
+    /** Returns for how long only other bytes than heartbeats have arrived. */
+    long backlogNanos() {
+        return heardAtNanos - heartbeatAtNanos;
     }
 
     /** Discards the table if the host is silent. Called once for each heartbeat interval. */

@@ -5,9 +5,6 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
-import io.jangada.core.model.MemberInfo;
-import io.jangada.core.model.Membership;
-import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Event;
 import io.jangada.node.observe.Slowness;
 import java.util.List;
@@ -30,10 +27,10 @@ final class BlockedLeader {
     private static final Logger LOG = LoggerFactory.getLogger(BlockedLeader.class);
 
     /** The request id for which no client waits. */
-    private static final long NO_REQUEST = 0;
+    static final long NO_REQUEST = 0;
 
     /** The number of longest election timeouts without an applied entry before each attempt. */
-    private static final int TIMEOUTS = 10;
+    static final int TIMEOUTS = 10;
 
     /** The number of longest election timeouts for which a limping leader does not get its leadership back. */
     private static final int REST = 60;
@@ -52,6 +49,7 @@ final class BlockedLeader {
     private long dueIndex;
 
     private long nextAttemptNanos;
+    private long progressNanos;
     private boolean seeksTarget;
     private long attemptTerm;
 
@@ -80,6 +78,15 @@ final class BlockedLeader {
         return checkMachine(status, applied, nowNanos) || limps ? PROBE : null;
     }
 
+    /** Returns whether the state machine has had work, but no progress, for the longest election timeout. */
+    boolean isBlocked(long applied, long nowNanos) {
+        return applied == appliedIndex && applied < dueIndex && nowNanos - progressNanos >= timeoutNanos;
+    }
+
+    boolean seeksTarget() {
+        return seeksTarget || healthyIndex >= 0;
+    }
+
     private boolean checkSpeed(RaftStatus status, boolean overloaded, long nowNanos) {
         if (!status.leads() || overloaded || !slowness.isSlow(nowNanos)) {
             slowIndex = -1;
@@ -97,6 +104,7 @@ final class BlockedLeader {
         if (applied != appliedIndex || applied >= dueIndex) {
             appliedIndex = applied;
             dueIndex = status.commitIndex();
+            progressNanos = nowNanos;
             nextAttemptNanos = nowNanos + TIMEOUTS * timeoutNanos;
             seeksTarget = false;
             attemptTerm = 0;
@@ -113,13 +121,10 @@ final class BlockedLeader {
         return true;
     }
 
-    /** Returns a transfer if this message shows a voter that works. Each attempt has at most one. */
+    /** Returns a transfer if this message of a fit voter shows that it works. Each attempt has at most one. */
     @Nullable
     Event received(Message message, RaftStatus status, long nowNanos) {
-        if (!status.leads()
-                || !(message instanceof HeartbeatResponse response)
-                || response.term() != status.term()
-                || !mayLead(status.currentMembership(), response.from())) {
+        if (!status.leads() || !(message instanceof HeartbeatResponse response) || response.term() != status.term()) {
             return null;
         }
         String why;
@@ -141,9 +146,5 @@ final class BlockedLeader {
         healthyIndex = -1;
         LOG.warn(inGroup("node {} transfers its leadership to node {}: {}"), status.self(), response.from(), why);
         return new Event.Transfer(NO_REQUEST, response.from(), timeoutNanos);
-    }
-
-    private static boolean mayLead(Membership members, NodeId node) {
-        return members.isVoter(node) && members.infoOf(node).priority() > MemberInfo.NEVER_LEADS;
     }
 }

@@ -231,6 +231,12 @@ public final class EffectExecutor<R> {
         }
     }
 
+    /** Passes a read to the applier, which runs it after all entries that it has got. */
+    void afterCommitted(Request.Read<?> read) {
+        read.readIndex = passedToApplier;
+        applier.read(read, outbox);
+    }
+
     private void install(SnapshotMeta snapshot) {
         requests.proposals().coveredBySnapshot(snapshot);
         applier.install(snapshot, outbox);

@@ -6,6 +6,7 @@ import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.StateNotice;
+import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
@@ -13,6 +14,7 @@ import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.request.Inbox;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Passes the calls of the transport to the inbox of a node, and decodes the base forms of extension messages. */
 @ReadsExtensions
@@ -36,9 +38,13 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey, 
 
     @Override
     public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
+        connected(peer, incarnation, readsIdentity, null);
+    }
+
+    private void connected(NodeId peer, long incarnation, boolean readsIdentity, @Nullable Set<PeerFeature> features) {
         exit.heard(peer);
         inbox.event(new Event.PeerConnected(peer, incarnation, readsIdentity));
-        inbox.report(new Inbox.Connected(peer));
+        inbox.report(new Inbox.Connected(peer, features));
     }
 
     @Override
@@ -49,7 +55,7 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey, 
     @Override
     public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
         inbox.event(new Event.PeerFeatures(peer, features));
-        peerConnected(peer, incarnation, features.contains(PeerFeature.GROUP_IDENTITY));
+        connected(peer, incarnation, features.contains(PeerFeature.GROUP_IDENTITY), Set.copyOf(features));
     }
 
     @Override
@@ -75,6 +81,10 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey, 
     @Override
     public void notSent(Message dropped) {
         Message message = ReplicaMessage.unwrap(dropped);
+        if (message instanceof TimeoutNow) {
+            // The next transfer then chooses another voter.
+            peerUnreachable(message.to());
+        }
         exit.notSent(message);
         if (RequestSubmitter.isRequestOrAnswer(ExtensionCodec.decode(message))) {
             inbox.report(new Inbox.NotSent(message));
@@ -84,5 +94,10 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey, 
     @Override
     public CompletableFuture<byte[]> answer(byte[] question) {
         return survey.answer(question);
+    }
+
+    @Override
+    public void peerSending(NodeId peer) {
+        inbox.event(new Event.PeerSending(peer));
     }
 }

@@ -1,12 +1,16 @@
 package io.jangada.node.loop;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.Leadership;
+import io.jangada.api.Observation;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.ResultAt;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.GroupScope;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.NodeId;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.GroupOperation;
@@ -55,6 +59,24 @@ public final class InboxWriter<R> {
     public CompletableFuture<R> proposeOwned(byte[] command, Duration timeout) {
         RaftException why = rejection(command, 0, 0);
         return why != null ? failed(why) : submit(command, null, timeout).future;
+    }
+
+    public Observation whileLeading(Consumer<? super Leadership<R>> job) {
+        Observation added = parts.loop().jobs.add(job, this::proposeInTerm);
+        inbox.wake();
+        return added;
+    }
+
+    private CompletableFuture<R> proposeInTerm(byte[] command, long term) {
+        RaftException why = rejection(command, 0, 0);
+        if (why != null) {
+            return failed(why);
+        }
+        Request.Propose<R> proposal = proposal(
+                command.clone(), null, config.requestTimeout(), parts.clock().nanoTime());
+        proposal.boundTerm = term;
+        submit(List.of(proposal));
+        return proposal.future;
     }
 
     public CompletableFuture<ResultAt<R>> proposeForPosition(byte[] command) {
@@ -113,6 +135,9 @@ public final class InboxWriter<R> {
         long nowNanos = parts.clock().nanoTime();
         List<CompletableFuture<R>> futures = new ArrayList<>(all.size());
         List<Request.Propose<R>> batch = new ArrayList<>(all.size());
+        RaftStatus status = parts.loop().status().raft();
+        // Only this leader can keep other commands out of the batch.
+        long boundTerm = status.leads() && all.size() > 1 ? status.term() : 0;
         RaftException overload = null;
         long bytes = 0;
         for (byte[] command : all) {
@@ -124,6 +149,7 @@ public final class InboxWriter<R> {
                 futures.add(failed(why));
             } else {
                 Request.Propose<R> next = proposal(command.clone(), null, config.requestTimeout(), nowNanos);
+                next.boundTerm = boundTerm;
                 bytes += next.weight;
                 futures.add(next.future);
                 batch.add(next);
@@ -157,7 +183,8 @@ public final class InboxWriter<R> {
         submit(read, () -> local ? readLocally(read) : inbox.offer(read));
     }
 
-    public void barrier(Request.Read<?> read) {
+    public CompletableFuture<Long> barrier(long deadlineNanos) {
+        Request.Read<Long> read = new Request.Read<>(ReadLevel.LINEARIZABLE, this::barrierPassed, deadlineNanos);
         submit(read, () -> {
             boolean fits = inbox.queuedCommands() < config.inboxCapacity();
             if (fits) {
@@ -165,6 +192,23 @@ public final class InboxWriter<R> {
             }
             return fits;
         });
+        return read.future;
+    }
+
+    private long barrierPassed() {
+        parts.loop().requests.barrierPassed(parts.loop().status().raft());
+        return parts.applier().appliedIndex();
+    }
+
+    /** Queues a leadership transfer. With {@code viaLeader}, a node that does not lead asks the leader. */
+    public CompletableFuture<NodeId> transfer(NodeId target, boolean viaLeader, Duration timeout) {
+        long timeoutNanos = RequestArguments.nanos(timeout);
+        // The core ends its own transfer after the timeout. The future also waits for the election that may follow.
+        long electionNanos = viaLeader ? 0 : 4 * config.raft().timing().electionTimeoutMaxNanos();
+        GroupOperation.Transfer transfer = new GroupOperation.Transfer(
+                target, viaLeader, timeoutNanos, parts.clock().nanoTime() + timeoutNanos + electionNanos);
+        operation(transfer);
+        return transfer.future;
     }
 
     public void operation(GroupOperation operation) {

@@ -9,11 +9,9 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerProgress;
 import io.jangada.core.quorum.Quorum;
 import io.jangada.core.step.TransferOutcome;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,7 +98,7 @@ public final class LeaderExit {
         if (!(failure instanceof TransferFailedException failed)) {
             node.barrier(left()).whenComplete((index, late) -> done.complete(null));
         } else if (failed.outcome() == TransferOutcome.ABORTED) {
-            transferToReachable();
+            transferTo(NodeId.NONE);
         } else if (failed.outcome() == TransferOutcome.CHANGE_OPEN || failed.outcome() == TransferOutcome.BUSY) {
             // The barrier paces the attempts: it takes one round trip.
             node.barrier(left()).whenComplete((index, late) -> {
@@ -113,15 +111,6 @@ public final class LeaderExit {
         } else {
             done.complete(null);
         }
-    }
-
-    private void transferToReachable() {
-        RaftStatus status = node.status().raft();
-        long silentNanos = node.settings().timing().electionTimeoutMinNanos();
-        node.progress().stream()
-                .filter(peer -> mayLead(status, peer.node()) && peer.unheardForNanos() < silentNanos)
-                .max(Comparator.comparingLong(PeerProgress::matchIndex))
-                .ifPresentOrElse(peer -> transferTo(peer.node()), () -> done.complete(null));
     }
 
     /** Records a message or a new connection of a peer. */

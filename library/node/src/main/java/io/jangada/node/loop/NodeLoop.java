@@ -23,6 +23,7 @@ import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.bootstrap.SurveySetup;
 import io.jangada.node.observe.DiskHealth;
+import io.jangada.node.observe.LeaderJobs;
 import io.jangada.node.observe.PublishedStatus;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
@@ -58,7 +59,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     private final Raft raft;
     private final Inbox<R> inbox;
-    private final OpenRequests<R> requests;
+    final OpenRequests<R> requests;
     private final EffectExecutor<R> executor;
     private final Applier<R> applier;
     private final LoopReports reports;
@@ -67,10 +68,11 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     private final Clock clock;
     private final DiskHealth disk;
     private final PublishedStatus status;
+    final LeaderJobs<R> jobs;
     private final RequestSubmitter<R> submitter;
     private final NodeConfig initialConfig;
     private final TimeEntries times;
-    private final BlockedLeader blocked;
+    final Fitness fitness;
     public final PeerSurvey survey;
     private @Nullable RestoreSteps restore;
     private volatile @Nullable Failure failure;
@@ -111,12 +113,13 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.disk = new DiskHealth(config.raft().self());
         this.status = new PublishedStatus(
                 statusOf(Health.RUNNING, raft.status()), applier::appliedIndex, disk::status, callbacks);
+        this.jobs = new LeaderJobs<>(status, callbacks);
         this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
         this.initialConfig = config;
         this.checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
         this.times = new TimeEntries(applier, clock);
-        this.blocked = new BlockedLeader(config.raft().timing().electionTimeoutMaxNanos(), timers.slowness);
-        executor.delayNanos = () -> timers.slowness.reportNanos(clock.nanoTime());
+        this.fitness = new Fitness(config.raft().timing(), timers, applier::appliedIndex);
+        executor.delayNanos = () -> fitness.delayNanos(clock.nanoTime());
     }
 
     private NodeStatus statusOf(Health health, RaftStatus ofCore) {
@@ -211,7 +214,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         inbox.memory().turnEnded(raft, requests.reads().size());
         meter.turnEnded(startNanos);
         timers.turnEnded();
-        return inbox.isEmpty() ? dueNanos : nowNanos;
+        return inbox.isEmpty() ? Math.min(dueNanos, submitter.commands.dueNanos()) : nowNanos;
     }
 
     private void turn() {
@@ -265,10 +268,9 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();
         }
-        Event probe =
-                blocked.check(status.raft(), applier.appliedIndex(), admission().rejects(nowNanos), nowNanos);
-        if (probe != null) {
-            step(probe);
+        step(fitness.check(status.raft(), admission().rejects(nowNanos), nowNanos));
+        if (failure == null) {
+            fitness.report(status.raft(), nowNanos, executor::send);
         }
         Event time = times.dueEntry(status.raft(), nowNanos);
         if (time != null) {
@@ -320,7 +322,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             } else if (report instanceof Inbox.Task task) {
                 task.work().run();
             } else if (report instanceof Inbox.Connected connected) {
-                submitter.connected(connected.peer());
+                submitter.connected(connected.peer(), connected.features());
             } else if (report instanceof Inbox.NotSent notSent) {
                 submitter.notSent(notSent.message());
             }
@@ -329,9 +331,10 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     private void configure(NodeConfig config) {
         requests.configure(config);
+        submitter.commands.setTiming(config.raft().timing());
         checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
         reports.setTiming(config.raft().timing());
-        blocked.setTimeoutNanos(config.raft().timing().electionTimeoutMaxNanos());
+        fitness.setTiming(config.raft().timing());
         step(new Event.Reconfigure(config.raft().timing(), config.raft().snapshots()));
         // After the step, so that a snapshot of the new policy is compacted with the new limits.
         applier.setSnapshotPolicy(config.snapshots());
@@ -374,16 +377,14 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             Message content = ReplicaMessage.unwrap(message);
             meter.messageHandled(content, nowNanos);
             reports.received(content, status.raft(), nowNanos);
-            Event transfer = blocked.received(content, status.raft(), nowNanos);
-            if (transfer != null) {
-                step(transfer);
-            }
+            submitter.commands.received(content, nowNanos);
+            step(fitness.received(content, status.raft(), nowNanos));
         }
     }
 
-    /** Runs a step of the core with this event, unless the node has failed. Only for the thread of the loop. */
-    void step(Event event) {
-        if (failure == null) {
+    /** Runs a step of the core if there is an event and no failure. Only for the thread of the loop. */
+    void step(@Nullable Event event) {
+        if (failure == null && event != null) {
             long nowNanos = clock.nanoTime();
             Effects effects = new Effects();
             raft.step(event, nowNanos, effects);

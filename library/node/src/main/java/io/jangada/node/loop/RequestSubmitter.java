@@ -1,6 +1,7 @@
 package io.jangada.node.loop;
 
 import io.jangada.api.ReadLevel;
+import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.spi.Clock;
@@ -12,8 +13,10 @@ import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.core.replication.Forwarded;
+import io.jangada.core.replication.ForwardedCodec;
 import io.jangada.core.step.Event;
-import io.jangada.core.step.Proposal;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.observe.DiskHealth;
@@ -27,8 +30,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the requests of clients from the inbox, rejects those that cannot succeed, and submits the others to the core.
@@ -48,7 +53,10 @@ final class RequestSubmitter<R> {
     private final DiskHealth disk;
     private final LoopMeter meter;
     final CommandAdmission admission;
+    final CommandForwarder commands;
     private final Clock clock;
+    private long jobsTerm;
+
     /** The answers that were not sent, in order. If there are too many, the oldest are dropped. */
     private final Deque<Message> answers = new ArrayDeque<>();
 
@@ -71,6 +79,7 @@ final class RequestSubmitter<R> {
         this.disk = disk;
         this.meter = meter;
         this.admission = new CommandAdmission(config, inbox, requests.proposals(), executor, applier, clock);
+        this.commands = new CommandForwarder(config.raft(), loop, requests.proposals(), executor);
         this.clock = clock;
     }
 
@@ -83,9 +92,10 @@ final class RequestSubmitter<R> {
             if (disk.status().stall().isThere()) {
                 requests.proposals().diskHangs();
             }
-            submit(requests.decide(loop.raftStatus(), clock.nanoTime()));
+            requests.proposals().decide(loop.raftStatus(), clock.nanoTime());
         }
         if (!inbox.hasRequests()) {
+            sendCommands();
             return false;
         }
         OpenRequests.Batch<R> batch = new OpenRequests.Batch<>();
@@ -119,6 +129,9 @@ final class RequestSubmitter<R> {
         RaftException why = admission.rejection(next.command(), loop.raftStatus(), loop.whyExcluded(), disk.space());
         if (why != null) {
             next.fail(why);
+        } else if (next.hasLostItsTerm(loop.raftStatus())
+                || !(loop.raftStatus().leads() || config.raft().options().forwardProposals())) {
+            next.fail(new NotLeaderException(loop.raftStatus().leader()));
         } else {
             requests.add(next);
             batch.proposals().add(next);
@@ -130,11 +143,26 @@ final class RequestSubmitter<R> {
      * read covers all committed commands.
      */
     void releaseBarriers() {
+        startJobs();
         OpenBarriers barriers = requests.barriers();
         for (Request.Read<?> next = barriers.takeReady(); next != null; next = barriers.takeReady()) {
             if (!inbox.offer(next)) {
                 next.fail(RequestErrors.overloaded());
             }
+        }
+    }
+
+    /** Starts the jobs of a leader when its state machine has applied the first entry of its term (§8). */
+    private void startJobs() {
+        long term = loop.raftStatus().term();
+        if (jobsTerm != term
+                && !loop.jobs.isEmpty()
+                && loop.raftStatus().leads()
+                && requests.proposals().committedTerm() == term
+                && !applier.isWitness()) {
+            jobsTerm = term;
+            executor.afterCommitted(new Request.Read<>(
+                    ReadLevel.LOCAL, () -> loop.jobs.ready(term), clock.nanoTime() + Long.MAX_VALUE / 4));
         }
     }
 
@@ -176,18 +204,18 @@ final class RequestSubmitter<R> {
 
     /** Submits requests to the core. */
     void submit(OpenRequests.Batch<R> batch) {
-        if (!batch.proposals().isEmpty()) {
-            List<Proposal> proposals =
-                    requests.proposals().submit(batch.proposals(), loop.raftStatus(), clock.nanoTime());
-            if (!proposals.isEmpty()) {
-                loop.step(new Event.Propose(proposals));
-            }
-        }
+        sendCommands();
         if (!batch.reads().isEmpty()) {
             submitReads(batch.reads());
         }
         for (int i = 0; i < batch.operations().size(); i++) {
             submit(batch.operations().get(i));
+        }
+    }
+
+    private void sendCommands() {
+        if ((requests.proposals().size() > 0 || commands.dueNanos() != Long.MAX_VALUE) && loop.failure() == null) {
+            commands.send(clock.nanoTime());
         }
     }
 
@@ -211,7 +239,24 @@ final class RequestSubmitter<R> {
     private void submit(GroupOperation operation) {
         operation.submitted(loop.raftStatus().term(), clock.nanoTime());
         operation.committedBefore = loop.raftStatus().commitIndex();
-        loop.step(operation.event());
+        if (operation instanceof GroupOperation.Transfer transfer && transfer.viaLeader) {
+            requestTransfer(transfer);
+        } else {
+            loop.step(operation.event());
+        }
+    }
+
+    private void requestTransfer(GroupOperation.Transfer transfer) {
+        RaftStatus status = loop.raftStatus();
+        if (!requests.transfers().needsRequest(transfer, status)) {
+            return;
+        }
+        if (status.leads()) {
+            loop.step(loop.fitness.transferIfFit(transfer.target, clock.nanoTime()));
+        } else {
+            executor.send(ForwardedCodec.encode(
+                    status.self(), status.leader(), new Forwarded.Transfer(status.term(), transfer.target)));
+        }
     }
 
     /** Fails all requests in the inbox. */
@@ -243,13 +288,18 @@ final class RequestSubmitter<R> {
      * leader. An answer waits for the next connection. The protocol repeats all other messages.
      */
     void notSent(Message message) {
-        if (message instanceof ForwardRequest request) {
+        Forwarded content = ForwardedCodec.decode(message);
+        if (content instanceof Forwarded.Commands batch) {
+            for (int i = 0; i < batch.commands().size() && !batch.isQuery(); i++) {
+                requests.notSent(batch.firstId() + i, clock.nanoTime());
+            }
+        } else if (message instanceof ForwardRequest request && content == null) {
             requests.notSent(request.requestId(), clock.nanoTime());
         } else if (message instanceof ChangeRequest request) {
             requests.notSent(request.requestId(), clock.nanoTime());
         } else if (message instanceof ReadIndexRequest request) {
             requests.notSent(request.requestId(), clock.nanoTime());
-        } else if (isAnswer(message)) {
+        } else if (isAnswer(message) || content instanceof Forwarded.Answers) {
             if (answers.size() >= MAX_ANSWERS) {
                 answers.remove();
             }
@@ -258,7 +308,8 @@ final class RequestSubmitter<R> {
     }
 
     /** Repeats what was lost while there was no connection to this peer. */
-    void connected(NodeId peer) {
+    void connected(NodeId peer, @Nullable Set<PeerFeature> features) {
+        commands.connected(peer, features);
         List<Message> again = new ArrayList<>();
         answers.removeIf(answer -> answer.to().equals(peer) && again.add(answer));
         again.forEach(executor::send);
@@ -270,13 +321,7 @@ final class RequestSubmitter<R> {
     /** Handles a change of term, role or leader, or a new connection to the leader. */
     void leadershipChanged(RaftStatus status) {
         boolean follows = !status.leads() && !status.leader().isNone();
-        if (follows) {
-            // These commands may have arrived. They keep their ids, because a leader accepts each id at most once.
-            for (Request.Propose<R> command : requests.proposals().repeatUnanswered(status.term())) {
-                executor.send(new ForwardRequest(
-                        status.self(), status.leader(), command.term, command.id, command.command()));
-            }
-        }
+        commands.leaderChanged(status, clock.nanoTime());
         submit(requests.leadershipChanged(status));
         if (follows && requests.proposals().isPaused()) {
             // A read makes the leader announce its first commit at once, which decides the commands.

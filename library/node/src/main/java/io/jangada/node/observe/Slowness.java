@@ -47,9 +47,6 @@ public final class Slowness {
 
     /** Returns the value for {@link io.jangada.core.message.HeartbeatResponse#delayNanos}. */
     public long reportNanos(long nowNanos) {
-        if (rests(nowNanos)) {
-            return Long.MAX_VALUE;
-        }
         return timers.lowestNanos(nowNanos) < 0
                 ? -1
                 : Math.max(timers.highestNanos(nowNanos), syncs.highestNanos(nowNanos));

@@ -55,13 +55,20 @@ public abstract sealed class GroupOperation extends Request {
     /** A leadership transfer to a target, or to any voter if the target is {@link NodeId#NONE}. */
     public static final class Transfer extends GroupOperation {
         public final RequestFuture<NodeId> future = new RequestFuture<>();
-        private final NodeId target;
+        public final NodeId target;
+        /** True if this node asks each leader until the target leads. */
+        public final boolean viaLeader;
+
         private final long timeoutNanos;
         /** True when this node has transferred its leadership. The next leader may still be unknown. */
         boolean transferred;
 
-        public Transfer(NodeId target, long timeoutNanos, long deadlineNanos) {
+        /** The first leader that this node has asked. */
+        NodeId asked = NodeId.NONE;
+
+        public Transfer(NodeId target, boolean viaLeader, long timeoutNanos, long deadlineNanos) {
             super(deadlineNanos);
+            this.viaLeader = viaLeader;
             this.target = target;
             this.timeoutNanos = timeoutNanos;
         }

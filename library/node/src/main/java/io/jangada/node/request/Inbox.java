@@ -4,6 +4,7 @@ import io.jangada.api.StorageSpace;
 import io.jangada.core.Raft;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
@@ -13,6 +14,7 @@ import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -49,7 +51,7 @@ public final class Inbox<R> {
     public record Space(StorageSpace space) implements Report {}
 
     /** A new connection to this peer can carry messages. The core has been informed. */
-    public record Connected(NodeId peer) implements Report {}
+    public record Connected(NodeId peer, @Nullable Set<PeerFeature> features) implements Report {}
 
     /** The transport has dropped this message, so the peer will never receive it. */
     public record NotSent(Message message) implements Report {}

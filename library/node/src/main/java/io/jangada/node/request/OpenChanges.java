@@ -1,6 +1,7 @@
 package io.jangada.node.request;
 
 import io.jangada.api.error.ChangeRefusedException;
+import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.RaftStatus;
@@ -18,6 +19,7 @@ import io.jangada.node.NodeConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
@@ -32,11 +34,13 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
     private static final String ADVICE = "; look at the membership in the status of the node";
 
     private final NodeId self;
+    private final LongSupplier barrierTerm;
     private final boolean holdUntilLeader;
     private long reportNanos;
     private long answerNanos;
 
-    OpenChanges(NodeConfig config) {
+    OpenChanges(NodeConfig config, LongSupplier barrierTerm) {
+        this.barrierTerm = barrierTerm;
         this.self = config.raft().self();
         this.holdUntilLeader = config.raft().options().forwardProposals();
         configure(config);
@@ -55,6 +59,7 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
         if (change != null && !change.isHeld() && change.index == 0) {
             change.index = position.index();
             change.entryTerm = position.term();
+            change.bindIf(barrierTerm.getAsLong());
         }
     }
 
@@ -99,7 +104,12 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
         boolean absent = change.index == 0
                 ? latest.index() <= change.committedBefore
                 : change.index > committedTo || terms.applyAsLong(change.index) != 0;
-        if (absent) {
+        if (absent && change.boundTerm != 0) {
+            fail(
+                    change,
+                    new NotLeaderException("this node has lost its leadership, and with it the change. Decide again on "
+                            + "the next leader"));
+        } else if (absent) {
             change.index = 0;
             change.held(change.changedAtNanos - retryNanos);
         } else {

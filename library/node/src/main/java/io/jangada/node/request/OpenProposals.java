@@ -2,6 +2,7 @@ package io.jangada.node.request;
 
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Entry;
@@ -17,6 +18,7 @@ import io.jangada.core.step.Refusal;
 import io.jangada.node.NodeConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
@@ -32,14 +35,16 @@ import java.util.zip.CRC32C;
 /**
  * The commands that clients of this node have proposed and that have not been passed to the applier yet.
  *
- * <p>A command that no leader accepts is held, and submitted again when there is a leader, because a rejected command
- * had no effect.
+ * <p>They take effect in the order of their calls, or fail. A command that no leader accepts had no effect, so it is
+ * held in its place in the {@link CommandQueue}. The leader then rejects the later ones too. If the leader of an older
+ * release commits one of those instead, the held command fails.
  *
  * <p>Only the leader of the term of a submission can append it. So when an entry of a later term is committed, the
  * command either precedes that entry or will never be committed. In the second case it is submitted again. This node
  * recognizes the entry by the leader's answer or by its {@linkplain Entry#origin origin}, never by its bytes alone.
  */
 public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
+    private final CommandQueue<R> queue = new CommandQueue<>();
     private final Map<LogPosition, Request.Propose<R>> byPosition = new HashMap<>();
 
     /** The commands that were submitted in an earlier term, in the order of submission. */
@@ -55,7 +60,25 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     /** True while all commands are held, so that none overtakes an undecided one. */
     private boolean paused;
 
-    public OpenProposals(NodeConfig config) {
+    private final LongSupplier ids;
+    private final LongSupplier barrierTerm;
+    /** The limit for forwarded commands without an answer. They must fit into the queue of the transport. */
+    private final long windowWeight;
+
+    private long unansweredWeight;
+    private long lastSubmittedId;
+    /** The {@code firstId} of the latest committed command. */
+    private long lastCommittedId;
+
+    /** True if the leader of the current term has rejected a repeated command. */
+    private boolean rejected;
+
+    OpenProposals(NodeConfig config, long firstId, LongSupplier ids, LongSupplier barrierTerm) {
+        this.ids = ids;
+        this.barrierTerm = barrierTerm;
+        this.windowWeight = config.raft().limits().maxInflightBytes() / 2;
+        this.lastSubmittedId = firstId - 1;
+        this.lastCommittedId = firstId - 1;
         this.holdUntilLeader = config.raft().options().forwardProposals();
         this.self = config.raft().self();
         configure(config);
@@ -81,12 +104,15 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     public void add(long id, Request.Propose<R> proposal) {
         proposal.firstId = id;
         put(id, proposal);
+        queue.add(proposal);
         changed(proposal.weight);
     }
 
     private void remove(Request.Propose<R> proposal) {
         if (open.remove(proposal.id) != null) {
             changed(-proposal.weight);
+            answered(proposal);
+            queue.remove(proposal);
         }
         proposal.releaseCommand();
         if (!undecided.isEmpty()) {
@@ -94,20 +120,68 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         }
     }
 
-    /** Marks commands as submitted, and returns them for the core. Returns none if they must wait. */
-    public List<Proposal> submit(List<Request.Propose<R>> commands, RaftStatus status, long nowNanos) {
-        if (paused && (holdUntilLeader || status.leads())) {
+    private void answered(Request.Propose<R> proposal) {
+        unansweredWeight -= isUnanswered(proposal) ? proposal.weight : 0;
+    }
+
+    private void hold(Request.Propose<R> proposal, long nowNanos) {
+        answered(proposal);
+        undecided.remove(proposal);
+        byPosition.remove(positionOf(proposal));
+        proposal.index = 0;
+        queue.hold(proposal, nowNanos);
+    }
+
+    public boolean hasNext(RaftStatus status) {
+        return queue.next() != null
+                && !paused
+                && !status.leader().isNone()
+                && (status.leads() || unansweredWeight < windowWeight);
+    }
+
+    /** Returns the commands that can be submitted, in their order and with rising ids, and marks them as submitted. */
+    public List<Proposal> takeNext(RaftStatus status, long nowNanos) {
+        if (!hasNext(status)) {
             return List.of();
         }
-        List<Proposal> proposals = new ArrayList<>(commands.size());
-        for (int i = 0; i < commands.size(); i++) {
-            Request.Propose<R> command = commands.get(i);
-            command.submitted(status.term(), nowNanos);
-            command.onLeader = status.leads();
-            command.inDoubt = false;
-            proposals.add(new Proposal(command.id, command.command()));
+        List<Proposal> proposals = new ArrayList<>();
+        for (Request.Propose<R> next = queue.next(); next != null && hasNext(status); next = queue.next()) {
+            if (next.firstId - lastCommittedId < 0) {
+                fail(
+                        next,
+                        new NotLeaderException(
+                                "the command did not reach the log, and a later command of this node has "
+                                        + "taken effect. Retry it if the order does not matter"));
+                continue;
+            }
+            if (next.id - lastSubmittedId <= 0) {
+                put(ids.getAsLong(), next);
+            }
+            lastSubmittedId = next.id;
+            queue.submit(next, status.term(), nowNanos);
+            next.inDoubt = false;
+            unansweredWeight += next.weight;
+            proposals.add(new Proposal(next.id, next.command()));
         }
         return proposals;
+    }
+
+    /** Returns the id of the latest submitted command if it awaits an answer in this term, and otherwise 0. */
+    public long lastUnansweredId(long inTerm) {
+        Request.Propose<R> last = queue.lastSubmitted();
+        return last != null && last.index == 0 && last.term == inTerm ? last.id : 0;
+    }
+
+    /** Returns whether the current leader has rejected a repeated command, since the previous call. */
+    public boolean pollRejection() {
+        boolean any = rejected;
+        rejected = false;
+        return any;
+    }
+
+    /** Returns the term of the last entry that has been passed to the applier. */
+    public long committedTerm() {
+        return committedTerm;
     }
 
     private static boolean isUnanswered(Request.Propose<?> proposal) {
@@ -115,28 +189,26 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     }
 
     /**
-     * Returns the commands that were submitted in this term and that no leader has answered, and marks them as
-     * repeated. The leader of their term accepts each id at most once, so it is safe to send them to it again.
+     * Returns the unanswered commands of this term after the last appended one, in their order.
+     *
+     * @param repeats whether the caller sends them again. The leader of their term accepts each id at most once
      */
-    public List<Request.Propose<R>> repeatUnanswered(long inTerm) {
-        List<Request.Propose<R>> unanswered = new ArrayList<>();
-        for (Request.Propose<R> proposal : open.values()) {
-            if (isUnanswered(proposal) && proposal.term == inTerm) {
-                proposal.repeated = true;
-                unanswered.add(proposal);
+    public List<Proposal> unanswered(long inTerm, boolean repeats) {
+        List<Proposal> unanswered = new ArrayList<>();
+        for (Request.Propose<R> next = queue.lastSubmitted(); next != null && next.index == 0; next = next.earlier) {
+            if (!next.isHeld() && next.term == inTerm && next.firstId - lastCommittedId > 0) {
+                next.repeated |= repeats;
+                unanswered.add(new Proposal(next.id, next.command()));
             }
         }
+        Collections.reverse(unanswered);
         return unanswered;
     }
 
     /** Returns whether a command is open that arrived before the request with this id. */
     boolean anyBefore(long id) {
-        for (Request.Propose<R> proposal : open.values()) {
-            if (proposal.firstId - id < 0) {
-                return true;
-            }
-        }
-        return false;
+        Request.Propose<R> first = queue.first();
+        return first != null && first.firstId - id < 0;
     }
 
     /** Returns whether this command was sent more than once with this id. */
@@ -157,6 +229,8 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         }
         if (position.index() > passedTo) {
             proposal.inDoubt = false;
+            answered(proposal);
+            proposal.bindIf(barrierTerm.getAsLong());
             proposal.appendedAt(position.index(), position.term());
             byPosition.put(positionOf(proposal), proposal);
         } else if (proposal.inDoubt) {
@@ -221,6 +295,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
             Request.Propose<R> proposal = byPosition.remove(new LogPosition(index, term));
             if (proposal != null) {
                 remove(proposal);
+                lastCommittedId = proposal.firstId;
                 committed.add(proposal);
             }
         }
@@ -245,7 +320,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
 
     public void refused(Effects.Refused refused, long nowNanos) {
         Request.Propose<R> proposal = open.get(refused.requestId());
-        if (proposal == null || proposal.index != 0) {
+        if (proposal == null || proposal.index != 0 || proposal.isHeld()) {
             return;
         }
         if (proposal.repeated && refused.reason() == Refusal.NOT_LEADER) {
@@ -255,32 +330,25 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         // NOT_NOW: the leader transfers its leadership. The next leader follows soon, so the command waits for it even
         // if this node does not forward.
         if (refused.reason() == Refusal.NOT_NOW || (refused.reason() == Refusal.NOT_LEADER && holdUntilLeader)) {
-            proposal.held(nowNanos);
-            undecided.remove(proposal);
+            // A first rejection needs no pause, because the network may only have swapped two messages.
+            rejected |= proposal.id != proposal.firstId && !undecided.contains(proposal);
+            hold(proposal, nowNanos);
         } else {
             fail(proposal, RequestErrors.of(refused));
         }
     }
 
-    /** Handles a change of term, role or leader. Returns the held commands if they can be submitted. */
-    public List<Request.Propose<R>> leadershipChanged(RaftStatus status) {
-        for (Request.Propose<R> proposal : open.values()) {
-            if (!proposal.isHeld() && proposal.term < status.term()) {
+    /** Handles a change of term, role or leader. */
+    void leadershipChanged(RaftStatus status) {
+        rejected = false;
+        for (Request.Propose<R> proposal : List.copyOf(open.values())) {
+            if (proposal.isHeld() && proposal.hasLostItsTerm(status)) {
+                fail(proposal, new NotLeaderException(status.leader()));
+            } else if (!proposal.isHeld() && proposal.term < status.term()) {
                 undecided.add(proposal);
                 paused |= !proposal.hasReportedPosition();
             }
         }
-        return held(status);
-    }
-
-    private List<Request.Propose<R>> held(RaftStatus status) {
-        if (paused || status.leader().isNone()) {
-            return List.of();
-        }
-        return open.values().stream()
-                .filter(Request::isHeld)
-                .sorted((one, other) -> Long.signum(one.firstId - other.firstId))
-                .toList();
     }
 
     public boolean isPaused() {
@@ -302,16 +370,13 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
                                         + " effect")));
     }
 
-    /** Handles the commands that can no longer be committed. After the last one, returns all commands to submit. */
-    List<Request.Propose<R>> decide(RaftStatus status, long nowNanos) {
-
+    /** Holds or fails the commands that can no longer be committed. */
+    public void decide(RaftStatus status, long nowNanos) {
         while (!undecided.isEmpty()) {
             Request.Propose<R> lost = undecided.iterator().next();
             if (lost.term >= committedTerm) {
-                return List.of();
+                return;
             }
-            // On a leader, no other command may come between those of a batch.
-            boolean splitsBatch = lost.onLeader && lost.inBatch;
             if (lost.inDoubt) {
                 fail(
                         lost,
@@ -319,17 +384,13 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
                                 "the leader of term " + lost.term + " did not answer, and this node received an equal"
                                         + " command of unknown origin, or a snapshot; the"
                                         + " command may have taken effect"));
-            } else if (lost.hasReportedPosition() || splitsBatch) {
+            } else if (lost.hasReportedPosition() || lost.boundTerm != 0) {
                 fail(lost, new NotLeaderException(status.leader()));
             } else {
-                undecided.remove(lost);
-                byPosition.remove(positionOf(lost));
-                lost.index = 0;
-                lost.held(nowNanos);
+                hold(lost, nowNanos);
             }
         }
         paused = false;
-        return held(status);
     }
 
     @Override
@@ -338,11 +399,15 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         if (waited && !proposal.isHeld() && RequestErrors.hasLeft(status)) {
             fail(proposal, leftError(proposal));
         }
-        return waited && proposal.isHeld() && !paused && !status.leader().isNone();
+        return false;
     }
 
     @Override
     RaftException overdue(Request.Propose<R> proposal, RaftStatus status) {
+        if (proposal.isHeld() && !status.leader().isNone() && unansweredWeight >= windowWeight) {
+            return new OverloadedException("the command has waited for earlier ones on the link to the leader. Send"
+                    + " less, or raise the timeout");
+        }
         return proposal.isHeld()
                 ? RequestErrors.noLeader(status)
                 : new OutcomeUnknownException(

@@ -33,6 +33,7 @@ public final class OpenRequests<R> {
     private final OpenBarriers barriers;
     private final List<RequestTable<?>> tables;
     private long nextId;
+    private volatile long barrierTerm;
 
     /**
      * Creates an empty set of requests.
@@ -41,10 +42,10 @@ public final class OpenRequests<R> {
      *     runs differ. No id is 0, which the core uses itself.
      */
     public OpenRequests(NodeConfig config, long firstId) {
-        this.proposals = new OpenProposals<>(config);
+        this.proposals = new OpenProposals<>(config, firstId, () -> nextId++, () -> barrierTerm);
         this.barriers = new OpenBarriers(proposals);
         this.reads = new OpenReads(config);
-        this.changes = new OpenChanges(config);
+        this.changes = new OpenChanges(config, () -> barrierTerm);
         this.tables = List.of(proposals, reads, changes, transfers, barriers);
         this.nextId = firstId;
         configure(config);
@@ -87,6 +88,16 @@ public final class OpenRequests<R> {
         barriers.add(nextId++, barrier);
     }
 
+    /**
+     * Records the end of a barrier. A program on a leader may then decide from its state, so no later leader must get
+     * the requests that this node appends in this term. Thread-safe.
+     */
+    public void barrierPassed(RaftStatus status) {
+        if (status.leads()) {
+            barrierTerm = status.term();
+        }
+    }
+
     public boolean hasRoomForOperation() {
         return changes.size() + transfers.size() < MAX_OPERATIONS;
     }
@@ -114,26 +125,19 @@ public final class OpenRequests<R> {
 
     /** Handles a change of term, role or leader. Returns the requests to submit again. */
     public Batch<R> leadershipChanged(RaftStatus status) {
-        transfers.leadershipChanged(status);
-        return new Batch<>(
-                renumbered(proposals, proposals.leadershipChanged(status)),
-                reads.leadershipChanged(status.leader()),
-                renumbered(changes, changes.leadershipChanged(status)));
-    }
-
-    /** See {@link OpenProposals#decide}. */
-    public Batch<R> decide(RaftStatus status, long nowNanos) {
-        return new Batch<>(renumbered(proposals, proposals.decide(status, nowNanos)), List.of(), List.of());
+        proposals.leadershipChanged(status);
+        List<GroupOperation> operations = new ArrayList<>(transfers.leadershipChanged(status));
+        operations.addAll(renumbered(changes, changes.leadershipChanged(status)));
+        return new Batch<>(List.of(), reads.leadershipChanged(status.leader()), operations);
     }
 
     /** Fails overdue requests. Returns the requests to submit again. */
     public Batch<R> expire(RaftStatus status, long nowNanos) {
-        transfers.expire(status, nowNanos);
         barriers.expire(status, nowNanos);
-        return new Batch<>(
-                renumbered(proposals, proposals.expire(status, nowNanos)),
-                reads.expire(status, nowNanos),
-                renumbered(changes, changes.expire(status, nowNanos)));
+        proposals.expire(status, nowNanos);
+        List<GroupOperation> operations = new ArrayList<>(transfers.expire(status, nowNanos));
+        operations.addAll(renumbered(changes, changes.expire(status, nowNanos)));
+        return new Batch<>(List.of(), reads.expire(status, nowNanos), operations);
     }
 
     private <T extends Request> List<T> renumbered(RequestTable<T> table, List<T> again) {

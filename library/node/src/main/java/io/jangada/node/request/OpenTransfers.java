@@ -5,6 +5,7 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.TransferOutcome;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * The leadership transfers and step-downs that clients of this node have requested and that are not finished. A
- * transfer is finished when the next leader is known. The node never repeats them.
+ * transfer is finished when the next leader is known. The node repeats only those that it requests from any leader.
  */
 public final class OpenTransfers extends RequestTable<GroupOperation> {
 
@@ -35,11 +36,11 @@ public final class OpenTransfers extends RequestTable<GroupOperation> {
         }
     }
 
-    /** Completes the transfers for which the next leader is now known. */
-    void leadershipChanged(RaftStatus status) {
+    /** Completes the transfers for which the next leader is now known. Returns those to submit again. */
+    List<GroupOperation> leadershipChanged(RaftStatus status) {
         NodeId leader = status.leader();
         if (leader.isNone()) {
-            return;
+            return List.of();
         }
         for (GroupOperation operation : List.copyOf(open.values())) {
             if (operation instanceof GroupOperation.Transfer transfer && transfer.transferred) {
@@ -47,10 +48,45 @@ public final class OpenTransfers extends RequestTable<GroupOperation> {
                 transfer.future.succeed(leader);
             }
         }
+        return open.values().stream().filter(OpenTransfers::isViaLeader).toList();
+    }
+
+    private static boolean isViaLeader(GroupOperation operation) {
+        return operation instanceof GroupOperation.Transfer transfer && transfer.viaLeader;
+    }
+
+    /** Returns whether to ask the current leader for this transfer. Ends the transfer if it is done or impossible. */
+    public boolean needsRequest(GroupOperation.Transfer transfer, RaftStatus status) {
+        NodeId leader = status.leader();
+        NodeId target = transfer.target;
+        Membership members = status.currentMembership();
+        transfer.asked = transfer.asked.isNone() ? leader : transfer.asked;
+        if (leader.isNone()) {
+            return false;
+        } else if (target.isNone() ? !leader.equals(transfer.asked) : leader.equals(target)) {
+            open.remove(transfer.id);
+            transfer.future.succeed(leader);
+            return false;
+        } else if (!target.isNone()
+                && (!members.isVoter(target) || members.infoOf(target).priority() < 0)) {
+            fail(transfer, new TransferFailedException(TransferOutcome.BAD_TARGET));
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    boolean review(GroupOperation operation, RaftStatus status, long nowNanos) {
+        return isViaLeader(operation) && nowNanos - operation.changedAtNanos >= retryNanos;
     }
 
     @Override
     RaftException overdue(GroupOperation operation, RaftStatus status) {
+        if (isViaLeader(operation)) {
+            return new OutcomeUnknownException(
+                    "the leadership has not moved in time. Check that the target runs, has caught up"
+                            + " and has free disk space, and that a leader of 0.6.0 or later is reachable");
+        }
         return new OutcomeUnknownException(
                 operation instanceof GroupOperation.Transfer transfer && transfer.transferred
                         ? "this node has transferred its leadership, but knows no new leader yet; look at the status of"

@@ -5,6 +5,7 @@ import io.jangada.api.ResultAt;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
@@ -23,6 +24,9 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
     public long id;
     /** The term in which the request was submitted to the core. */
     public long term;
+    /** The only term in which the request may take effect, which this node has led; 0 for any term. */
+    public long boundTerm;
+
     /** The time at which the request was last submitted or held. */
     long changedAtNanos;
 
@@ -47,6 +51,16 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         submitted = false;
         repeated = false;
         changedAtNanos = nowNanos;
+    }
+
+    /** Binds an appended request to its term if this node has passed a barrier as the leader of that term. */
+    void bindIf(long barrierTerm) {
+        boundTerm = term == barrierTerm ? term : boundTerm;
+    }
+
+    /** Returns whether the request is bound to a leadership that has ended. */
+    public boolean hasLostItsTerm(RaftStatus status) {
+        return boundTerm != 0 && (boundTerm != status.term() || !status.leads());
     }
 
     public boolean isHeld() {
@@ -79,11 +93,12 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** The id on arrival. A command that is submitted again gets a new {@link #id}. */
         long firstId;
 
-        /** True if this is one of several commands of one call. */
-        boolean inBatch;
+        /** The neighbours in the {@link CommandQueue}. */
+        @Nullable
+        Propose<R> earlier;
 
-        /** True if this node led when the command was submitted. */
-        boolean onLeader;
+        @Nullable
+        Propose<R> later;
 
         /** True if this node may have received the entry of the command without recognizing it. */
         boolean inDoubt;
@@ -160,8 +175,6 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** Adds a command to the batch of this one, directly after it. */
         public void follow(Propose<R> other) {
             next = other;
-            inBatch = true;
-            other.inBatch = true;
         }
 
         /** Removes and returns the command that follows in the batch, or returns null. */

@@ -75,7 +75,7 @@ class BlockedLeaderRulesTest {
         assertThat(transfers(10, 200, MILLI, false)).isFalse();
         assertThat(transfers(10, 200, MILLI, false)).isTrue();
         assertThat(slowness.describe(nowNanos)).contains("200 ms", "disk");
-        assertThat(slowness.reportNanos(nowNanos)).isEqualTo(Long.MAX_VALUE);
+        assertThat(slowness.rests(nowNanos)).isTrue();
     }
 
     @Test

@@ -39,7 +39,7 @@ class OpenChangesTest {
     private static final NodeId C = NodeId.of(3);
     private static final long SECOND = 1_000_000_000L;
 
-    private final OpenChanges changes = new OpenChanges(config(true));
+    private final OpenChanges changes = new OpenChanges(config(true), () -> 0);
     private long nowNanos;
 
     private static NodeConfig config(boolean forward) {
@@ -193,7 +193,7 @@ class OpenChangesTest {
 
     @Test
     void withoutForwardingTheLeaderIsNamed() {
-        OpenChanges strict = new OpenChanges(config(false));
+        OpenChanges strict = new OpenChanges(config(false), () -> 0);
         GroupOperation.Change change = new GroupOperation.Change(MembershipChange.of(addVoterC()), SECOND);
         strict.put(1, change);
         change.submitted(4, 0);

@@ -41,7 +41,7 @@ class OpenTransfersTest {
     }
 
     private GroupOperation.Transfer transfer() {
-        GroupOperation.Transfer transfer = new GroupOperation.Transfer(NEXT, 10, 100);
+        GroupOperation.Transfer transfer = new GroupOperation.Transfer(NEXT, false, 10, 100);
         handovers.put(1, transfer);
         transfer.submitted(4, 0);
         return transfer;

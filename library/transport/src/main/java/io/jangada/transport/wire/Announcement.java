@@ -47,6 +47,7 @@ public record Announcement(Set<PeerFeature> features, boolean extensible, Map<Gr
             case APPLIED_INDEX -> "applied";
             case HISTORIES -> "histories";
             case DIGESTS -> "digests";
+            case ORDERED_COMMANDS -> "ordered";
         };
     }
 

@@ -15,7 +15,7 @@ class AnnouncementTest {
 
     @Test
     void thisVersionAnnouncesAllFeatures() {
-        String text = "groups witnesses restores batches replicas applied histories digests extensible"
+        String text = "groups witnesses restores batches replicas applied histories digests ordered extensible"
                 + " 1=7f 1a=ffffffffffffffff";
         assertThat(Announcement.ofThisVersion(GROUPS).toText()).isEqualTo(text);
         assertThat(Announcement.ofText(text)).isEqualTo(Announcement.ofThisVersion(GROUPS));
@@ -34,8 +34,8 @@ class AnnouncementTest {
     @Test
     void theWordsOfLaterVersionsAreIgnored() {
         assertThat(Announcement.ofText(
-                        "groups witnesses restores batches replicas applied histories digests extensible later 1=7f"
-                                + " 1a=ffffffffffffffff"))
+                        "groups witnesses restores batches replicas applied histories digests ordered extensible later"
+                                + " 1=7f 1a=ffffffffffffffff"))
                 .isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
 }

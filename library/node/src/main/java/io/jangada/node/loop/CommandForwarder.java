@@ -1,0 +1,182 @@
+package io.jangada.node.loop;
+
+import io.jangada.core.RaftStatus;
+import io.jangada.core.config.RaftConfig;
+import io.jangada.core.config.Timing;
+import io.jangada.core.message.ForwardRequest;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.core.replication.Forwarded;
+import io.jangada.core.replication.ForwardedCodec;
+import io.jangada.core.step.Event;
+import io.jangada.core.step.Proposal;
+import io.jangada.node.request.OpenProposals;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the queued commands to the leader: to the core, or in batches to another node.
+ *
+ * <p>If an answer is missing, the link may only be slow. So this class sends a query without the bytes, and repeats a
+ * command only after its rejection. Only for the thread of the loop.
+ */
+final class CommandForwarder {
+    private final NodeLoop<?> loop;
+    private final OpenProposals<?> proposals;
+    private final EffectExecutor<?> executor;
+    private final boolean forwards;
+    private final int maxBatchBytes;
+    /** The features of each peer, if the transport reports them. */
+    private final Map<NodeId, Set<PeerFeature>> features = new HashMap<>();
+
+    /** The latest terms whose leaders were asked for {@link Forwarded.Support}, and have confirmed it. */
+    private long askedTerm;
+
+    private long confirmedTerm;
+    private Timing timing;
+    /** True if the commands wait until {@link #dueNanos}. */
+    private boolean rests;
+    /** The time of the next query, or the end of the rest. */
+    private long dueNanos = Long.MAX_VALUE;
+
+    CommandForwarder(RaftConfig config, NodeLoop<?> loop, OpenProposals<?> proposals, EffectExecutor<?> executor) {
+        this.loop = loop;
+        this.proposals = proposals;
+        this.executor = executor;
+        this.forwards = config.options().forwardProposals();
+        this.maxBatchBytes = config.limits().maxAppendBytes();
+        this.timing = config.timing();
+    }
+
+    void setTiming(Timing value) {
+        timing = value;
+    }
+
+    void connected(NodeId peer, @Nullable Set<PeerFeature> reported) {
+        features.compute(peer, (node, previous) -> reported);
+    }
+
+    void received(Message message, long nowNanos) {
+        if (ForwardedCodec.decodeNotice(message) instanceof Forwarded.Support answer
+                && !answer.asks()
+                && answer.term() > confirmedTerm
+                && answer.term() == askedTerm) {
+            confirmedTerm = answer.term();
+            dueNanos = nowNanos;
+        }
+    }
+
+    private boolean readsBatches(RaftStatus status) {
+        return !status.leader().isNone()
+                && (confirmedTerm == status.term()
+                        || features.getOrDefault(status.leader(), Set.of()).contains(PeerFeature.ORDERED_COMMANDS));
+    }
+
+    /** Asks a leader of unknown features. The first commands of a term wait a moment for its answer. */
+    private void askForSupport(RaftStatus status, long nowNanos) {
+        executor.send(
+                ForwardedCodec.encode(status.self(), status.leader(), new Forwarded.Support(status.term(), true)));
+        if (askedTerm != status.term()) {
+            askedTerm = status.term();
+            rest(nowNanos);
+        }
+    }
+
+    private void rest(long nowNanos) {
+        rests = true;
+        dueNanos = nowNanos + timing.heartbeatIntervalNanos();
+    }
+
+    /** Returns the latest time for the next {@link #send}. */
+    long dueNanos() {
+        return dueNanos;
+    }
+
+    /** Handles a new leader, or a new connection to it. The unanswered commands may or may not have arrived. */
+    void leaderChanged(RaftStatus status, long nowNanos) {
+        dueNanos = nowNanos;
+        if (!status.leader().isNone() && !readsBatches(status)) {
+            for (Proposal lost : proposals.unanswered(status.term(), true)) {
+                executor.send(new ForwardRequest(
+                        status.self(), status.leader(), status.term(), lost.requestId(), lost.command()));
+            }
+        }
+    }
+
+    /** Sends everything that is due. */
+    void send(long nowNanos) {
+        RaftStatus status = loop.raftStatus();
+        boolean remote = forwards && !status.leads();
+        boolean batches = remote && readsBatches(status);
+        if (nowNanos >= dueNanos) {
+            rests = false;
+            dueNanos = Long.MAX_VALUE;
+            if (batches) {
+                forward(proposals.unanswered(status.term(), false), 0, true);
+            }
+        }
+        if (remote && !batches && !rests && !features.containsKey(status.leader()) && proposals.hasNext(status)) {
+            askForSupport(status, nowNanos);
+        }
+        if (rests(nowNanos)) {
+            return;
+        }
+        long afterId = proposals.lastUnansweredId(status.term());
+        List<Proposal> next = proposals.takeNext(status, nowNanos);
+        if (batches) {
+            forward(next, afterId, false);
+        } else if (!next.isEmpty()) {
+            loop.step(new Event.Propose(next));
+        }
+        if (!rests(nowNanos)) {
+            boolean waits = batches && proposals.lastUnansweredId(status.term()) != 0;
+            dueNanos = waits ? Math.min(dueNanos, nowNanos + timing.electionTimeoutMinNanos()) : Long.MAX_VALUE;
+        }
+    }
+
+    private boolean rests(long nowNanos) {
+        if (proposals.pollRejection() && !rests) {
+            rest(nowNanos);
+        }
+        return rests;
+    }
+
+    private void forward(List<Proposal> all, long afterId, boolean query) {
+        RaftStatus status = loop.raftStatus();
+        for (int from = 0; from < all.size(); ) {
+            List<byte[]> commands = batchAt(all, from);
+            long firstId = all.get(from).requestId();
+            long previousId = from == 0 ? afterId : all.get(from - 1).requestId();
+            Forwarded batch = query
+                    ? Forwarded.Commands.query(status.term(), firstId, commands.size())
+                    : new Forwarded.Commands(status.term(), firstId, previousId, commands);
+            executor.send(ForwardedCodec.encode(status.self(), status.leader(), batch));
+            from += commands.size();
+        }
+    }
+
+    /** Returns the commands from this position that fit into one message, at least one. */
+    private List<byte[]> batchAt(List<Proposal> all, int from) {
+        List<byte[]> commands = new ArrayList<>();
+        long weight = 0;
+        for (int i = from; i < all.size() && commands.size() < ForwardedCodec.MAX_COUNT; i++) {
+            Proposal next = all.get(i);
+            weight += Entry.weightOf(next.command().length);
+            // If the lower half of the ids overflows, a new run starts.
+            if (i > from
+                    && (weight > maxBatchBytes
+                            || next.requestId() != all.get(i - 1).requestId() + 1
+                            || (int) next.requestId() == 0)) {
+                break;
+            }
+            commands.add(next.command());
+        }
+        return commands;
+    }
+}
