@@ -66,5 +66,7 @@ public enum Activity {
     /** Sending a snapshot takes longer than the time between two snapshots. */
     SLOW_SNAPSHOTS,
     /** When the faults end, only a majority of the voters runs at first. */
-    BARE_MAJORITY
+    BARE_MAJORITY,
+    /** Clients pipeline, cancel and retry commands, and send equal and large ones, above all around a failover. */
+    PIPELINES
 }

@@ -52,5 +52,9 @@ public enum Fault {
     /** Another program fills a disk: below the reserve, or so far that writes fail. On hosts, syncs fail too. */
     FULL_DISK,
     /** The wall clock of a node jumps forward or back. */
-    CLOCK_JUMP
+    CLOCK_JUMP,
+    /** Links are so slow that a large command needs several election timeouts. Their queues are bounded. */
+    SLOW_LINK,
+    /** A member with open requests misses an election. A follower also misses their entries and a compaction. */
+    ABSENCE
 }

@@ -130,7 +130,7 @@ public record FaultPlan(
                 (int) chance.between(1, 4),
                 chaos * clients / operations,
                 chance.chance(0.2) ? 4_000 : 120,
-                Operations.draw(chance.fork("operations"), timeout, drift),
+                Plans.fitting(faults, Operations.draw(chance.fork("operations"), timeout, drift)),
                 DiskDecay.NONE);
     }
 
@@ -202,8 +202,9 @@ public record FaultPlan(
 
     private static Set<Fault> drawFaults(SimRandom chance, int nodes) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
-        if (chance.chance(0.05)) {
-            return faults;
+        if (chance.chance(0.16)) {
+            // These two faults take several timeouts, in which most other faults would hide their effect.
+            return chance.chance(0.75) ? Set.of(chance.pick(List.of(Fault.SLOW_LINK, Fault.ABSENCE))) : faults;
         }
         // With few kinds of faults, the same ones coincide more often.
         double share = 0.1 + 0.4 * chance.unit();

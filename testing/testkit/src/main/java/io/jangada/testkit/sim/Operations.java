@@ -57,6 +57,7 @@ public record Operations(
     private static double shareOf(Activity activity, double usual) {
         return switch (activity) {
             case BARE_MAJORITY -> 0.5;
+            case PIPELINES -> 0.7;
             case WITNESSES -> 0.3;
             case NEVER_LEADS, MIXED_VERSIONS -> 0.2;
             case NO_FORWARDING, SLOW_SNAPSHOTS -> 0.12;

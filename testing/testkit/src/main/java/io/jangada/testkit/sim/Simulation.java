@@ -12,6 +12,7 @@ import io.jangada.testkit.sim.driver.DeposedLeaderReads;
 import io.jangada.testkit.sim.driver.Ending;
 import io.jangada.testkit.sim.driver.FaultInjector;
 import io.jangada.testkit.sim.driver.FurtherGroups;
+import io.jangada.testkit.sim.driver.LinkFaults;
 import io.jangada.testkit.sim.driver.SimOperator;
 import io.jangada.testkit.sim.node.SimClients;
 import io.jangada.testkit.sim.node.SimNetwork;
@@ -39,6 +40,7 @@ public final class Simulation {
     private final SimClients clients;
     private final FaultInjector injector;
     private final SimOperator operator;
+    private final LinkFaults linkFaults;
     private final FurtherGroups furtherGroups;
     private final SimLoad load;
     private final long seed;
@@ -56,7 +58,8 @@ public final class Simulation {
             nodes.add(new SimNode(id, initial.isMember(id) ? initial : Membership.NONE, world, network, observed));
         }
         this.injector = new FaultInjector(world, network, nodes, clients);
-        this.operator = new SimOperator(world, nodes);
+        this.operator = new SimOperator(world, nodes, clients.application());
+        this.linkFaults = new LinkFaults(world, network, nodes, clients.application(), operator);
         this.furtherGroups = new FurtherGroups(world, nodes);
         this.ending = new Ending(world, nodes, clients, operator, furtherGroups, this::reasonToWait);
     }
@@ -96,6 +99,7 @@ public final class Simulation {
         clients.start();
         new DeposedLeaderReads(world, nodes, clients).start();
         injector.start();
+        linkFaults.start();
         operator.start();
         furtherGroups.start();
         load.start(world.scheduler());

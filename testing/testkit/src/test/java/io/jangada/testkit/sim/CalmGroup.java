@@ -64,8 +64,10 @@ final class CalmGroup {
         long heartbeat = chance.between(20, 100);
         long shortest = heartbeat * chance.between(5, 10);
         Timing timing = Timing.ofMillis(heartbeat, shortest, shortest * chance.between(18, 25) / 10);
-        if (failure == LastingFailure.LIMPING_LEADER || failure == LastingFailure.ALL_LIMP) {
-            // The pauses must be shorter than an election timeout.
+        if (failure == LastingFailure.LIMPING_LEADER
+                || failure == LastingFailure.FULL_LEADER
+                || failure == LastingFailure.ALL_LIMP) {
+            // The pauses, and the interval of the measurements, must be shorter than an election timeout.
             timing = Timing.DEFAULT;
         }
         FaultPlan.NetworkWeather network =

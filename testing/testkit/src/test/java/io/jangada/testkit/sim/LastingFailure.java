@@ -66,8 +66,12 @@ enum LastingFailure {
     KILLED_LEADER,
     /** Two followers repeatedly lose their connections, and report the leader as dead. */
     WRONG_REPORTS,
-    /** The process of the leader, which has the highest priority, is paused most of the time. */
+    /**
+     * The process of the leader, which has the highest priority, is paused most of the time. Only one follower is fit.
+     */
     LIMPING_LEADER,
+    /** The disks of the leader and of all followers but one have less free space than their reserve. */
+    FULL_LEADER,
     /** All processes are paused most of the time. */
     ALL_LIMP,
     /** The leader ends before a follower has its answers. That follower receives its commands in a snapshot. */
@@ -76,8 +80,9 @@ enum LastingFailure {
     /** Returns the faults that the nodes and the checkers must expect. */
     Set<Fault> faults() {
         return switch (this) {
-            case FULL_DISK -> Set.of(Fault.FULL_DISK);
-            case SIMULTANEOUS_TIMEOUTS, LIMPING_LEADER, ALL_LIMP -> Set.of(Fault.PAUSE);
+            case FULL_DISK, FULL_LEADER -> Set.of(Fault.FULL_DISK);
+            case SIMULTANEOUS_TIMEOUTS, ALL_LIMP -> Set.of(Fault.PAUSE);
+            case LIMPING_LEADER -> Set.of(Fault.PAUSE, Fault.FULL_DISK);
             case HUNG_STATE_MACHINE, HUNG_LEADER, PAUSED_READERS -> Set.of(Fault.PAUSE_IN_TURN);
             default -> Set.of();
         };
@@ -173,6 +178,7 @@ enum LastingFailure {
             case ISOLATION_IN_A_RESTORE -> state::isolateInRestore;
             case KILLED_LEADER -> new LeaderFailures(group)::kill;
             case UNANSWERED_IN_A_SNAPSHOT -> new LeaderFailures(group)::killAfterSnapshots;
+            case FULL_LEADER -> new LeaderFailures(group)::fillDisks;
             case WRONG_REPORTS -> new LeaderFailures(group)::reportWrongly;
             case LIMPING_LEADER, ALL_LIMP -> () -> new LeaderFailures(group).limp(this == ALL_LIMP);
         };

@@ -3,6 +3,7 @@ package io.jangada.testkit.sim;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipStep;
+import io.jangada.storage.LogOptions;
 import io.jangada.testkit.sim.node.SimNode;
 import java.util.List;
 
@@ -72,12 +73,39 @@ final class LeaderFailures {
         });
     }
 
+    private static void touchReserve(SimNode node) {
+        node.fillDisk(LogOptions.DEFAULT.reserveBytes() - 1);
+    }
+
+    /** Makes all followers but one unfit to lead, and returns that one. */
+    private SimNode leaveOneFit() {
+        List<SimNode> followers = group.othersThan(group.leader());
+        SimNode fit = group.chance().pick(followers);
+        followers.stream().filter(node -> node != fit).forEach(LeaderFailures::touchReserve);
+        return fit;
+    }
+
+    void fillDisks() {
+        long before = term();
+        SimNode fit = leaveOneFit();
+        group.after(2, () -> touchReserve(group.leader()));
+        group.after(
+                6,
+                () -> group.require(
+                        fit.leads() && term() == before + 1,
+                        "StableLeader",
+                        "the leadership has not gone directly to node " + fit.id()));
+    }
+
     /** Gives the leader the highest priority, and then lets it run only in short bursts. */
     void limp(boolean all) {
         SimNode leader = group.leader();
         MembershipStep preferred = new MembershipStep.Describe(leader.id(), new MemberInfo("", 1, 0));
         group.change(preferred, members -> members.infoOf(leader.id()).priority() == 1, () -> {
             long before = term();
+            if (!all) {
+                leaveOneFit();
+            }
             long lengthNanos = 5_000 * CalmGroup.MILLI + group.nanos(3);
             long periodNanos = group.chance().between(120, 240) * CalmGroup.MILLI;
             for (SimNode node : all ? group.nodes() : List.of(leader)) {

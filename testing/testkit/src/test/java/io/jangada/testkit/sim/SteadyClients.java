@@ -66,7 +66,7 @@ final class SteadyClients {
 
     void propose(ObservedProcess process) {
         long serial = nextSerial++;
-        world.checks().proposed(serial);
+        world.proposed(process.id(), serial);
         CompletableFuture<Long> result = process.client().propose(new SimCommand(0, serial, payloadBytes).encode());
         process.expectEnd("command " + serial, result, requestTimeout);
         process.then(result, (index, failure) -> {

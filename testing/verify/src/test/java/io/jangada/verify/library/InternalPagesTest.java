@@ -56,7 +56,7 @@ final class InternalPagesTest {
     private static final Map<String, List<String>> SOURCES = readSources();
 
     private static Map<String, List<String>> readSources() {
-        Path testkit = SourceTree.root().resolve("testing/testkit/src/main");
+        Path testkit = SourceTree.root().resolve("testing/testkit/src");
         Map<String, List<String>> sources = new HashMap<>();
         for (Path file : SourceTree.files(".java")) {
             String source = SourceTree.read(file);

@@ -119,6 +119,7 @@ public final class FaultInjector {
     /** Injects one or more faults, most of them at this node. */
     private void strikeAt(SimNode node) {
         target = node;
+        clients.application().pipeline(node);
         do {
             strike(chance.pick(faults));
             // A fault can pause a turn, and the healing can happen during that pause.

@@ -21,6 +21,7 @@ final class MembershipChangeGenerator {
     private final SimWorld world;
     private final List<SimNode> nodes;
     private final SimRandom chance;
+    private int addresses;
 
     MembershipChangeGenerator(SimWorld world, List<SimNode> nodes, SimRandom chance) {
         this.world = world;
@@ -145,6 +146,10 @@ final class MembershipChangeGenerator {
     }
 
     private MemberInfo info(NodeId node) {
-        return world.roster().describe(node, "machine " + chance.below(100));
+        return world.roster().describe(node, newAddress());
+    }
+
+    String newAddress() {
+        return "address " + ++addresses;
     }
 }

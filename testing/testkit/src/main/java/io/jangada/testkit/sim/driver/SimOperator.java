@@ -4,6 +4,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.error.ChangeRefusedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.TransferFailedException;
+import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
@@ -13,6 +14,7 @@ import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.sim.node.SimApplication;
 import io.jangada.testkit.sim.node.SimClients;
 import io.jangada.testkit.sim.node.SimNode;
 import io.jangada.testkit.sim.world.SimWorld;
@@ -31,18 +33,22 @@ import org.jspecify.annotations.Nullable;
 public final class SimOperator {
     private final SimWorld world;
     private final List<SimNode> nodes;
+    private final SimApplication application;
     private final SimRandom chance;
     private final MembershipChangeGenerator generator;
+    private final ChangeOutcomes outcomes;
     private final List<Activity> activities;
     private final List<CompletableFuture<?>> answers = new ArrayList<>();
     private boolean stopped;
     private boolean removing;
 
-    public SimOperator(SimWorld world, List<SimNode> nodes) {
+    public SimOperator(SimWorld world, List<SimNode> nodes, SimApplication application) {
+        this.application = application;
         this.world = world;
         this.nodes = nodes;
         this.chance = world.chance().fork("operator");
         this.generator = new MembershipChangeGenerator(world, nodes, chance);
+        this.outcomes = new ChangeOutcomes(world);
         List<Activity> all = new ArrayList<>();
         for (Activity activity : List.of(
                 Activity.CHANGES,
@@ -59,6 +65,7 @@ public final class SimOperator {
     }
 
     public void start() {
+        world.criticalMoments().addListener(node -> outcomes.check());
         if (!activities.isEmpty()) {
             planNext();
         }
@@ -98,7 +105,15 @@ public final class SimOperator {
                 : node;
         switch (activity) {
             case CHANGES -> change(chance.chance(0.5) ? leader : node);
-            case TRANSFERS -> transfer(leader);
+            case TRANSFERS -> {
+                if (chance.chance(0.7)) {
+                    transfer(leader);
+                } else {
+                    application.requestTransfer(
+                            node,
+                            chance.chance(0.3) ? NodeId.NONE : chance.pick(up).id());
+                }
+            }
             case STEP_DOWNS -> stepDown(leader);
             case MANUAL_SNAPSHOTS -> snapshot(node);
             default -> throw new IllegalArgumentException(activity + " is not an operation of the administrator");
@@ -107,6 +122,15 @@ public final class SimOperator {
 
     private Duration timeouts(long times) {
         return Duration.ofNanos(times * world.plan().timing().electionTimeoutMaxNanos());
+    }
+
+    /** Requests a change that is valid in any plan. */
+    void changeAddress(SimNode at) {
+        MemberInfo known = world.checks().currentMembership().infoOf(at.id());
+        if (!known.isWitness() && !at.isWiped()) {
+            MemberInfo moved = new MemberInfo(generator.newAddress(), known.priority(), 0);
+            ask(at, MembershipChange.of(new MembershipStep.Describe(at.id(), moved)), () -> {});
+        }
     }
 
     private void change(SimNode at) {
@@ -127,9 +151,13 @@ public final class SimOperator {
     }
 
     private void ask(SimNode at, MembershipChange change, Runnable ended) {
+        outcomes.called(change);
         long asked = world.checks().membership().index();
         take(at, "change " + change, node -> node.changeMembership(change, timeouts(12)), (result, failure) -> {
             ended.run();
+            if (failure instanceof RaftException why && why.hadNoEffect()) {
+                outcomes.hadNoEffect(change);
+            }
             if (result != null) {
                 world.checks().changed(change, result, asked);
                 world.stats().deed(Deed.MEMBERSHIP_CHANGED);
@@ -159,6 +187,10 @@ public final class SimOperator {
     }
 
     private void transfer(SimNode at) {
+        world.scheduler()
+                .after(
+                        chance.exponential(timeouts(1).toNanos() / 20),
+                        () -> application.pipeline(chance.chance(0.5) ? at : chance.pick(nodes)));
         List<NodeId> voters = at.knownMembership().voters();
         NodeId target = voters.isEmpty() || chance.chance(0.4) ? NodeId.NONE : chance.pick(voters);
         Duration timeout = Duration.ofNanos(1 + chance.between(0, timeouts(3).toNanos()));
@@ -180,7 +212,7 @@ public final class SimOperator {
         }
     }
 
-    private void stepDown(SimNode at) {
+    void stepDown(SimNode at) {
         take(at, "step down", RaftNode::stepDown, (nothing, failure) -> {
             if (failure == null) {
                 world.stats().deed(Deed.STEPPED_DOWN);
@@ -188,7 +220,7 @@ public final class SimOperator {
         });
     }
 
-    private void snapshot(SimNode at) {
+    void snapshot(SimNode at) {
         take(at, "take a snapshot", RaftNode::takeSnapshot, (snapshot, failure) -> {});
     }
 

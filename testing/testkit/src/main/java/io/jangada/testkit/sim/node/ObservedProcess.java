@@ -4,6 +4,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.RuntimeSettings;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Backup;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.BarrierPromises;
 import io.jangada.testkit.check.Digest;
@@ -39,6 +40,16 @@ public final class ObservedProcess implements SimProcess {
     private final List<String> open = new ArrayList<>();
     private final long startNanos;
     private @Nullable RuntimeSettings settings;
+    private long termWithLeader;
+
+    /** Called when the node has learned of a new leader. */
+    Runnable onNewLeader = () -> {};
+
+    /** True after a call that can bind commands to a term. */
+    boolean usedBarrier;
+
+    @Nullable
+    SimLeaderJob job;
 
     public ObservedProcess(SimWorld world, SimNode host, Machine machine, SimProcess real) {
         this.world = world;
@@ -51,6 +62,7 @@ public final class ObservedProcess implements SimProcess {
         this.listeners = new SimListeners(world, host.id(), client);
         this.restartReads = new RestartReads(world);
         this.startNanos = world.scheduler().now();
+        world.order().started(host.id());
     }
 
     @Override
@@ -59,6 +71,11 @@ public final class ObservedProcess implements SimProcess {
         if (part == Part.LOOP) {
             listeners.compare();
             restartReads.loopTurned(this);
+            RaftStatus status = real.node().status().raft();
+            if (!status.leader().isNone() && status.term() != termWithLeader) {
+                termWithLeader = status.term();
+                onNewLeader.run();
+            }
         }
         return nextNanos;
     }
@@ -70,6 +87,7 @@ public final class ObservedProcess implements SimProcess {
 
     @Override
     public CompletableFuture<Void> prepareClose() {
+        usedBarrier = true;
         return real.prepareClose();
     }
 

@@ -30,9 +30,7 @@ final class RestartReads {
         this.world = world;
         FaultPlan plan = world.plan();
         // A full or damaged disk can lose the record of the commit index.
-        this.planned = plan.has(Activity.LOCAL_READS)
-                && !plan.has(Fault.FULL_DISK)
-                && plan.decay().kinds().isEmpty();
+        this.planned = !plan.has(Fault.FULL_DISK) && plan.decay().kinds().isEmpty();
     }
 
     /** Records a turn of the loop. */

@@ -12,6 +12,7 @@ import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.testkit.sim.state.TimerState;
 import io.jangada.testkit.sim.world.SimWorld;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ public final class SimApplication {
     private final SimRandom chance;
     private final Consumer<SimNode> lost;
     private final SimProposals proposals;
+    private final PipeliningClients pipelines;
     private final SimSessions sessions;
     private final SimMaintenance maintenance;
     private final SimRestores restores;
@@ -60,10 +62,13 @@ public final class SimApplication {
         this.chance = world.chance().fork("application");
         this.lost = lost;
         this.proposals = new SimProposals(world, serials);
+        this.pipelines = new PipeliningClients(world, proposals, serials);
         this.sessions = new SimSessions(world, proposals, this::anyProcess);
         this.maintenance = new SimMaintenance(world);
         FaultPlan plan = world.plan();
         addTurns(plan.has(Activity.SINGLE_COMMANDS), 4, proposals::proposeOne);
+        addTurns(plan.has(Activity.PIPELINES), 12, pipelines::start);
+        addTurns(plan.has(Activity.BARRIERS), 4, this::useJob);
         addTurns(plan.has(Activity.TIMERS), 4, proposals::setTimer);
         addTurns(plan.has(Activity.SESSIONS), 8, process -> sessions.act());
         addTurns(plan.has(Activity.BATCHES) || plan.has(Activity.BARRIERS), 2, this::burst);
@@ -98,11 +103,70 @@ public final class SimApplication {
         SimProcess real = factory.start(machine.withClock(new ObservedClock(machine.clock())));
         ObservedProcess process = new ObservedProcess(world, host, machine, real);
         SimComparisons.watch(process);
+        process.onNewLeader = () -> ifSupported(stopped ? null : process, this::newLeader);
         ObservedProcess previous = processes.put(id, process);
         if (previous != null) {
             previous.restartReads().check(process);
         }
         return process;
+    }
+
+    private void newLeader(ObservedProcess process) {
+        useJob(process);
+        if (world.plan().has(Activity.BARRIERS)
+                && process.node().status().raft().leads()
+                && chance.chance(0.5)) {
+            proposals.barrier(process, true);
+        }
+        if (chance.chance(0.5)) {
+            pipeline(process.host());
+        }
+    }
+
+    private void useJob(ObservedProcess process) {
+        if (process.job != null) {
+            process.job.propose();
+        } else if (world.plan().has(Activity.BARRIERS) && chance.chance(0.7)) {
+            SimLeaderJob job = new SimLeaderJob(world, process, proposals, chance);
+            process.client().whileLeading(job::start);
+            process.job = job;
+        }
+    }
+
+    /** Starts a series of commands at this node, if the plan has such clients. */
+    public void pipeline(SimNode node) {
+        if (world.plan().has(Activity.PIPELINES)) {
+            ifSupported(processes.get(node.id()), pipelines::start);
+        }
+        world.scheduler().after(0, () -> ifSupported(stopped ? null : processes.get(node.id()), this::useJob));
+    }
+
+    /** Requests a leadership transfer at any node, and checks its result. */
+    public void requestTransfer(SimNode node, NodeId target) {
+        ifSupported(processes.get(node.id()), process -> {
+            Duration timeout = Duration.ofNanos(2 * world.plan().timing().electionTimeoutMaxNanos());
+            CompletableFuture<NodeId> result = process.client().requestTransfer(target, timeout);
+            process.expectEnd("requestTransfer to " + target, result, timeout);
+            process.then(result, (leader, failure) -> {
+                if (leader != null
+                        && !(leader.equals(process.node().status().raft().leader())
+                                && (target.isNone() || target.equals(leader)))) {
+                    process.report("CallResults", "reports node " + leader + " after a transfer to " + target);
+                }
+            });
+        });
+    }
+
+    public void barrier(SimNode node) {
+        ifSupported(processes.get(node.id()), process -> proposals.barrier(process, true));
+    }
+
+    public void proposeSome(SimNode node) {
+        ifSupported(processes.get(node.id()), proposals::burst);
+    }
+
+    public void proposeLarge(SimNode node) {
+        ifSupported(processes.get(node.id()), pipelines::sendLarge);
     }
 
     /** A clock that records its times. A node reads the wall clock only while it leads. */
@@ -162,6 +226,7 @@ public final class SimApplication {
     void stop() {
         stopped = true;
         sessions.stop();
+        pipelines.stop();
     }
 
     /** Offers the turn of a client at this node. Returns whether the application has used it. */
@@ -275,6 +340,9 @@ public final class SimApplication {
                 && timers.isSupported()
                 && timers.nextMillis() <= process.machine().clock().epochMillis()) {
             return "leader " + process.id() + " has not fired the timer of " + timers.nextMillis() + " ms";
+        }
+        if (process.job != null && !process.job.reasonToWait().isEmpty()) {
+            return process.job.reasonToWait();
         }
         String call = process.openCall();
         return call == null ? process.listeners().reasonToWait() : "node " + process.id() + " has not ended " + call;

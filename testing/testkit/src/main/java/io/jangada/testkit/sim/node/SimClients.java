@@ -187,12 +187,11 @@ public final class SimClients {
         SimCommand command = new SimCommand(key, serial, ballast);
         Put put = new Put(SimCommand.keyName(key), SimCommand.valueName(serial));
         Request request = new Request(client, node, recorder.invoke(client, put), serial);
-        world.checks().proposed(serial);
+        world.proposed(node.id(), serial);
         trace(node, serial, client, put, " ?");
         answers.add(target.propose(command.encode()).handle((index, failure) -> {
             if (failure == null) {
-                world.checks().acknowledged(serial, index);
-                world.checks().told(world.scheduler().now(), index);
+                world.acknowledged(serial, index);
                 request.succeeded(RegisterModel.DONE);
             } else {
                 boolean certain = hadNoEffect(failure);

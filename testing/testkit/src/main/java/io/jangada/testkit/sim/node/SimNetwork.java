@@ -6,23 +6,17 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageText;
-import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SharedTransport;
-import io.jangada.testkit.check.LeasePromises;
-import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.Fault;
 import io.jangada.testkit.sim.FaultPlan;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.world.AnnouncedVersion;
-import io.jangada.testkit.sim.world.Plans;
 import io.jangada.testkit.sim.world.SimWorld;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,12 +36,6 @@ public final class SimNetwork {
     private static final long NOTICE_DELAY_NANOS = 2_000_000;
 
     private static final double FULL_QUEUE_PROBABILITY = 0.02;
-    private static final int LATEST_MESSAGES = 3;
-
-    private record Kind(GroupId group, Class<?> type) {}
-
-    /** @param epoch grows with each new connection, and with each start of a replica of a further group */
-    private record Sent(Message message, long term, int epoch, long atNanos) {}
 
     private static final class Link {
         boolean cut;
@@ -58,14 +46,15 @@ public final class SimNetwork {
         /** Sends the commit notice that waits for the next message. */
         @Nullable
         Runnable notice;
-        /** The latest messages of each group and type, oldest first. */
-        final Map<Kind, Deque<Sent>> latest = new HashMap<>();
+
+        final StrayCopies strays = new StrayCopies();
     }
 
     private final SimWorld world;
     private final SimRandom chance;
     private final SimRandom reports;
-    private final LeasePromises leases;
+    private final MessageChecks checks;
+    private final SlowLinks slowLinks;
     private final int nodeCount;
     private final List<Link> links = new ArrayList<>();
     private final Map<NodeId, GroupReceivers> receivers = new TreeMap<>();
@@ -81,7 +70,8 @@ public final class SimNetwork {
         this.world = world;
         this.chance = world.chance().fork("network");
         this.reports = world.chance().fork("reports");
-        this.leases = new LeasePromises(Plans.leaseNanos(world.plan()));
+        this.checks = new MessageChecks(world);
+        this.slowLinks = new SlowLinks(world);
         this.nodeCount = nodes.size();
         for (int i = 0; i < nodeCount * nodeCount; i++) {
             links.add(new Link());
@@ -129,10 +119,7 @@ public final class SimNetwork {
 
     /** Checks a new leader. The only voter needs no message to become one. */
     void elected(NodeId node, long term) {
-        if (world.plan().has(Activity.LEASE_READS)) {
-            world.checks()
-                    .check(() -> leases.elected(node, term, world.scheduler().now()));
-        }
+        checks.elected(node, term);
     }
 
     /** Removes a stopped node. It no longer receives messages. */
@@ -167,6 +154,10 @@ public final class SimNetwork {
         calm = true;
         // Otherwise new messages would wait for the last delayed ones.
         links.forEach(link -> link.lastArrivalNanos = 0);
+    }
+
+    public SlowLinks slowLinks() {
+        return slowLinks;
     }
 
     /** Returns whether losses, duplicates and long delays have ended. */
@@ -267,16 +258,12 @@ public final class SimNetwork {
 
     private void send(GroupId group, Message message) {
         if (isChecked(group)) {
-            world.checks().sent(message);
-            world.reads().sent(message);
-            if (world.plan().has(Activity.LEASE_READS)) {
-                world.checks()
-                        .check(() -> leases.sent(message, world.scheduler().now()));
-            }
+            checks.sent(message, isGreeted(message.from(), message.to()));
+            slowLinks.check(message);
         }
         world.stats().message();
         Link link = link(message.from(), message.to());
-        if (world.plan().has(Fault.NOT_SENT) && cannotSend(message, link)) {
+        if (slowLinks.drops(message) || (world.plan().has(Fault.NOT_SENT) && cannotSend(message, link))) {
             world.stats().fault(Fault.NOT_SENT);
             MessageReceiver sender = receiverOf(message.from(), group);
             if (sender != null) {
@@ -311,39 +298,14 @@ public final class SimNetwork {
         }
     }
 
-    /**
-     * Lets copies of the last messages arrive when they are most easily mistaken for current ones: just before the
-     * first message of their type in a later term, or just after the first one on a later connection. In a further
-     * group, the start of a replica counts as a new connection, because the replica may have returned to its host.
-     */
-    private void strayAtChanges(GroupId group, Message message, Link link) {
-        Message content = ObservedGroups.contentOf(message);
-        int epoch = link.connection + starts.getOrDefault(group, 0);
-        Deque<Sent> latest =
-                link.latest.computeIfAbsent(new Kind(group, content.getClass()), kind -> new ArrayDeque<>());
-        while (!latest.isEmpty()) {
-            Sent previous = latest.getFirst();
-            boolean earlierTerm = previous.term() < content.term();
-            if (!earlierTerm && previous.epoch() == epoch) {
-                break;
-            }
-            latest.removeFirst();
-            if (earlierTerm && chance.chance(0.7)) {
-                world.stats().fault(Fault.STRAY);
-                travel(group, previous.message(), link);
-            } else if (!earlierTerm && chance.chance(0.3)) {
-                world.stats().fault(Fault.STRAY);
-                world.scheduler().after(3 * delay(), () -> arriveStray(group, previous, link));
-            }
+    private void mayStray(double probability, Runnable send) {
+        if (chance.chance(probability)) {
+            world.stats().fault(Fault.STRAY);
+            send.run();
         }
-        if (latest.size() == LATEST_MESSAGES) {
-            latest.removeFirst();
-        }
-        latest.addLast(
-                new Sent(message, content.term(), epoch, world.scheduler().now()));
     }
 
-    private void arriveStray(GroupId group, Sent copy, Link link) {
+    private void arriveStray(GroupId group, StrayCopies.Sent copy, Link link) {
         if (arrive(group, copy.message(), link)
                 && receiverOf(copy.message().to(), group) instanceof ObservedGroups.Receiver further) {
             further.replica().receivedStray(copy.atNanos());
@@ -353,7 +315,14 @@ public final class SimNetwork {
     private void transmit(GroupId group, Message message, Link link) {
         FaultPlan.NetworkWeather weather = world.plan().network();
         if (weather.strayProbability() > 0) {
-            strayAtChanges(group, message, link);
+            link.strays.sent(
+                    group,
+                    message,
+                    link.connection + starts.getOrDefault(group, 0),
+                    world.scheduler().now(),
+                    copy -> mayStray(0.7, () -> travel(group, copy.message(), link)),
+                    copy -> mayStray(
+                            0.3, () -> world.scheduler().after(3 * delay(), () -> arriveStray(group, copy, link))));
         }
         if (link.cut || lost.test(message)) {
             return;
@@ -373,8 +342,15 @@ public final class SimNetwork {
         }
     }
 
+    private void bytesArrive(Message message, Link link) {
+        GroupReceivers groups = receivers.get(message.to());
+        if (groups != null && !link.cut && acceptEachOther(message.from(), message.to())) {
+            groups.forEach(receiver -> receiver.peerSending(message.from()));
+        }
+    }
+
     private void travel(GroupId group, Message message, Link link) {
-        long arrival = world.scheduler().now() + delay();
+        long arrival = world.scheduler().now() + delay() + slowLinks.carry(message, () -> bytesArrive(message, link));
         if (arrival < link.lastArrivalNanos) {
             if (world.plan().has(Fault.REORDER) && !calm) {
                 world.stats().fault(Fault.REORDER);
@@ -389,12 +365,6 @@ public final class SimNetwork {
                 arrive(group, message, link);
             }
         });
-    }
-
-    /** A witness may replace a member whose version is unknown. That member need not read the later snapshots. */
-    private static boolean isReplacedIn(Message message) {
-        return message instanceof SnapshotRequest piece
-                && piece.snapshot().membership().membership().promotions().containsValue(message.to());
     }
 
     /** Returns whether the message has reached a receiver. */
@@ -413,14 +383,8 @@ public final class SimNetwork {
                                     + MessageText.of(ObservedGroups.contentOf(message)));
         }
         AnnouncedVersion version = world.roster().versionOf(message.to());
-        if (isChecked(group) && !version.reads(message) && !isReplacedIn(message)) {
-            world.checks()
-                    .report(new SafetyViolation(
-                            "Compatibility",
-                            "node " + message.to() + " has the version " + version + ", which cannot read " + message));
-        }
         if (isChecked(group)) {
-            world.checks().received(message);
+            checks.received(message, version);
         }
         receiver.receive(version.min(world.roster().versionOf(message.from())).carry(message));
         return true;
@@ -465,6 +429,9 @@ public final class SimNetwork {
         @Override
         public void unregister(GroupId group) {
             groups.unregister(group);
+            if (isChecked(group)) {
+                slowLinks.disturbed();
+            }
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ResultAt;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.RaftException;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.LogPosition;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Deed;
@@ -52,12 +53,11 @@ final class SimProposals {
     /** Reports a command that has just been proposed, and later its outcome, to the checkers. */
     void track(ObservedProcess process, byte[] command, CompletableFuture<Long> result) {
         long serial = SimCommand.decode(command).serial();
-        world.checks().proposed(serial);
+        world.proposed(process.id(), serial);
         process.barriers().proposed(serial);
         process.then(result, (index, failure) -> {
             if (index != null) {
-                world.checks().acknowledged(serial, index);
-                world.checks().told(world.scheduler().now(), index);
+                world.acknowledged(serial, index);
                 process.barriers().succeeded(serial, index);
             } else {
                 if (failure != null && failure.hadNoEffect()) {
@@ -149,7 +149,7 @@ final class SimProposals {
             boolean tooLarge = maxBytes <= 16 << 10 && chance.chance(0.02);
             commands.add(tooLarge ? next(Kind.NOTE, 0, new byte[maxBytes]) : note());
         }
-        long ledTerm = process.host().ledTerm();
+        boolean leads = process.node().status().raft().leads();
         List<CompletableFuture<Long>> results = process.client().proposeAll(commands);
         for (int i = 0; i < size; i++) {
             boolean tooLarge = commands.get(i).length > maxBytes;
@@ -160,7 +160,7 @@ final class SimProposals {
         process.expectEnd(
                 "proposeAll of " + size, all, process.expectedSettings().requestTimeout());
         process.then(all, (nothing, failure) -> {
-            if (ledTerm > 0 && process.host().ledTerm() == ledTerm) {
+            if (leads) {
                 requireConsecutive(process, results);
             }
         });
@@ -183,7 +183,7 @@ final class SimProposals {
         }
     }
 
-    /** Checks the successful commands of a batch whose node has led throughout. */
+    /** Checks the successful commands of a batch whose node led at the call. */
     private void requireConsecutive(ObservedProcess process, List<CompletableFuture<Long>> results) {
         long previous = 0;
         int succeeded = 0;
@@ -206,7 +206,9 @@ final class SimProposals {
     }
 
     /** @param withCommands whether to call {@code barrier}, or else {@code readBarrier} */
-    private void barrier(ObservedProcess process, boolean withCommands) {
+    void barrier(ObservedProcess process, boolean withCommands) {
+        process.usedBarrier |= withCommands;
+        RaftStatus status = process.node().status().raft();
         long asked = world.scheduler().now();
         long serial = withCommands ? process.barriers().lastSerial() : 0;
         Duration timeout = withCommands ? timeout() : process.expectedSettings().requestTimeout();
@@ -224,6 +226,9 @@ final class SimProposals {
             }
             world.checks().answered(process.id(), asked, index);
             process.barriers().passed(serial, index);
+            if (withCommands && status.leads()) {
+                world.bound().barrierPassed(process.id(), status.term());
+            }
             world.stats().deed(Deed.BARRIER_PASSED);
         });
     }

@@ -1,5 +1,7 @@
 package io.jangada.testkit.sim.state;
 
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +22,9 @@ public record SimCommand(int key, long serial, int ballastBytes) {
         /** Sets a timer to the time in the body, or cancels it if the body is empty. */
         TIMER,
         /** Passes the body to the session table. */
-        SESSION
+        SESSION,
+        /** As {@link #NOTE}, but without a serial number, so that all such commands are equal. */
+        EQUAL
     }
 
     private static final int HEAD_BYTES = 12;
@@ -59,5 +63,13 @@ public record SimCommand(int key, long serial, int ballastBytes) {
 
     public static String valueName(long serial) {
         return "v" + serial;
+    }
+
+    /** Returns the serial number in an entry; 0 if it has no such command. */
+    public static long serialOf(Entry entry) {
+        byte[] bytes = entry.payload();
+        return entry.type() == EntryType.COMMAND && bytes.length >= HEAD_BYTES && bytes[0] == 0
+                ? decode(bytes).serial()
+                : 0;
     }
 }

@@ -147,14 +147,21 @@ public sealed class SimStateMachine implements StateMachine<Long> {
         SimCommand decoded = SimCommand.decode(command);
         switch (decoded.kind()) {
             case PUT -> registers.put(decoded.key(), decoded.serial());
-            case NOTE -> {}
+            case NOTE, EQUAL -> {}
             case TIMER -> timers.apply(decoded, command);
             case SESSION -> digest = Digest.mix(digest, sessions.apply(index, term, SimCommand.bodyOf(command)));
         }
         serials.set((int) decoded.serial());
         digest = Digest.mix(Digest.mix(digest, index), Digest.of(command));
         lastIndex = index;
+        if (decoded.kind() == SimCommand.Kind.EQUAL) {
+            checks.reached(node, index, digest);
+            checks.check(() -> world.equal().applied(index));
+            return index;
+        }
         checks.applied(node, Entry.command(index, term, command), decoded.serial(), digest);
+        checks.check(() -> world.order().applied(decoded.serial(), index));
+        checks.check(() -> world.bound().applied(decoded.serial(), term));
         return index;
     }
 

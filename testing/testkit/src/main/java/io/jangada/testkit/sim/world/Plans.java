@@ -3,15 +3,30 @@ package io.jangada.testkit.sim.world;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
+import io.jangada.testkit.sim.Activity;
+import io.jangada.testkit.sim.Fault;
 import io.jangada.testkit.sim.FaultPlan;
 import io.jangada.testkit.sim.Operations;
 import io.jangada.testkit.sim.SimRandom;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /** Derives settings and further plans from a {@link FaultPlan}. As its methods, they would be exported. */
 public final class Plans {
+    /** The activities that change neither the leader nor the members. */
+    private static final Set<Activity> STEADY = Set.of(
+            Activity.PIPELINES,
+            Activity.BATCHES,
+            Activity.BARRIERS,
+            Activity.SESSIONS,
+            Activity.SNAPSHOTS,
+            Activity.LEASE_READS,
+            Activity.INCARNATIONS,
+            Activity.HOSTS,
+            Activity.DELAYED_NOTICES);
+
     private Plans() {}
 
     /** Returns the minimum duration of a leader's lease on any clock. */
@@ -60,5 +75,27 @@ public final class Plans {
                 plan.maxPayloadBytes(),
                 operations,
                 plan.decay());
+    }
+
+    public static boolean hasOnlySlowLinks(FaultPlan plan) {
+        return plan.faults().equals(Set.of(Fault.SLOW_LINK))
+                && STEADY.containsAll(plan.operations().activities());
+    }
+
+    /** Returns the operations for these faults. If slow links are the only one, no operation may cause an election. */
+    public static Operations fitting(Set<Fault> faults, Operations drawn) {
+        Set<Activity> steady = new HashSet<>(drawn.activities());
+        steady.retainAll(STEADY);
+        return !faults.equals(Set.of(Fault.SLOW_LINK))
+                ? drawn
+                : new Operations(
+                        steady,
+                        0,
+                        drawn.intervalNanos(),
+                        drawn.snapshotEntries(),
+                        drawn.ballastBytes(),
+                        drawn.snapshots(),
+                        drawn.clockDriftPercent(),
+                        drawn.durableFirst());
     }
 }

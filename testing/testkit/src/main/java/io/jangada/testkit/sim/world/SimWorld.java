@@ -2,6 +2,7 @@ package io.jangada.testkit.sim.world;
 
 import io.jangada.api.GroupId;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.SafetyChecks;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.sim.FaultPlan;
@@ -19,7 +20,10 @@ public record SimWorld(
         SimRandom chance,
         DamagedNodes damagedNodes,
         CriticalMoments criticalMoments,
-        ReadQuorums reads) {
+        ReadQuorums reads,
+        CallOrder order,
+        EqualCommands equal,
+        BoundCommands bound) {
 
     /** Creates the world of a new simulation. */
     public static SimWorld of(long seed, FaultPlan plan, boolean keepTrace) {
@@ -36,7 +40,10 @@ public record SimWorld(
                 chance,
                 new DamagedNodes(),
                 new CriticalMoments(),
-                new ReadQuorums(scheduler, plan));
+                new ReadQuorums(scheduler, plan),
+                new CallOrder(),
+                new EqualCommands(),
+                new BoundCommands());
     }
 
     /** Returns the world of a further group on the hosts of this one. Its violations count for this world. */
@@ -56,6 +63,23 @@ public record SimWorld(
                 own,
                 new DamagedNodes(),
                 new CriticalMoments(),
-                new ReadQuorums(scheduler, plan));
+                new ReadQuorums(scheduler, plan),
+                new CallOrder(),
+                new EqualCommands(),
+                new BoundCommands());
+    }
+
+    /** Reports a call of {@code propose} to the checkers. */
+    public void proposed(NodeId node, long serial) {
+        checks.proposed(serial);
+        order.called(node, serial);
+        bound.called(node, serial);
+    }
+
+    /** Reports to the checkers that such a call has returned this index. */
+    public void acknowledged(long serial, long index) {
+        checks.acknowledged(serial, index);
+        checks.told(scheduler.now(), index);
+        checks.check(() -> order.succeeded(serial, index));
     }
 }

@@ -1,0 +1,64 @@
+package io.jangada.testkit.sim.node;
+
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.ForwardRequest;
+import io.jangada.core.message.Message;
+import io.jangada.core.message.SnapshotRequest;
+import io.jangada.core.model.NodeId;
+import io.jangada.testkit.check.LeasePromises;
+import io.jangada.testkit.check.SafetyViolation;
+import io.jangada.testkit.sim.Activity;
+import io.jangada.testkit.sim.state.SimCommand;
+import io.jangada.testkit.sim.world.AnnouncedVersion;
+import io.jangada.testkit.sim.world.Plans;
+import io.jangada.testkit.sim.world.SimWorld;
+
+/** Reports the messages of the checked group to the checkers. */
+final class MessageChecks {
+    private final SimWorld world;
+    private final LeasePromises leases;
+
+    MessageChecks(SimWorld world) {
+        this.world = world;
+        this.leases = new LeasePromises(Plans.leaseNanos(world.plan()));
+    }
+
+    void elected(NodeId node, long term) {
+        if (world.plan().has(Activity.LEASE_READS)) {
+            world.checks()
+                    .check(() -> leases.elected(node, term, world.scheduler().now()));
+        }
+    }
+
+    /** @param greeted whether the sender knows the version of the receiver */
+    void sent(Message message, boolean greeted) {
+        world.checks().sent(message);
+        world.reads().sent(message);
+        if (world.plan().has(Activity.LEASE_READS)) {
+            world.checks().check(() -> leases.sent(message, world.scheduler().now()));
+        }
+        if (message instanceof AppendRequest append) {
+            append.entries().forEach(entry -> world.bound().appended(SimCommand.serialOf(entry), entry.term()));
+        } else if (message instanceof ForwardRequest
+                && message.term() > 0
+                && (!greeted || world.plan().has(Activity.MIXED_VERSIONS))) {
+            world.order().usesOlderLeader(message.from());
+        }
+    }
+
+    void received(Message message, AnnouncedVersion version) {
+        if (!version.reads(message) && !isReplacedIn(message)) {
+            world.checks()
+                    .report(new SafetyViolation(
+                            "Compatibility",
+                            "node " + message.to() + " has the version " + version + ", which cannot read " + message));
+        }
+        world.checks().received(message);
+    }
+
+    /** A witness may replace a member whose version is unknown. That member need not read the later snapshots. */
+    private static boolean isReplacedIn(Message message) {
+        return message instanceof SnapshotRequest piece
+                && piece.snapshot().membership().membership().promotions().containsValue(message.to());
+    }
+}

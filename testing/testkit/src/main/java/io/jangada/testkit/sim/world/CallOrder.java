@@ -1,0 +1,76 @@
+package io.jangada.testkit.sim.world;
+
+import io.jangada.core.model.NodeId;
+import io.jangada.testkit.check.SafetyViolation;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Checks that the commands of one process take effect in the order of their calls, also if their outcome is unknown.
+ * Serial numbers rise with each call.
+ */
+public final class CallOrder {
+    private static final class Caller {
+        final NodeId node;
+        /** The index of each serial number that has taken effect. */
+        final TreeMap<Long, Long> indexes = new TreeMap<>();
+
+        boolean hadOlderLeader;
+
+        Caller(NodeId node) {
+            this.node = node;
+        }
+    }
+
+    private final Map<NodeId, Caller> running = new HashMap<>();
+    private final Map<Long, Caller> callers = new HashMap<>();
+
+    public void started(NodeId node) {
+        running.remove(node);
+    }
+
+    private Caller callerAt(NodeId node) {
+        return running.computeIfAbsent(node, Caller::new);
+    }
+
+    public void called(NodeId node, long serial) {
+        callers.put(serial, callerAt(node));
+    }
+
+    /**
+     * Records that a process forwards to a leader that has not announced the order. Only successes are then ordered.
+     */
+    public void usesOlderLeader(NodeId node) {
+        callerAt(node).hadOlderLeader = true;
+    }
+
+    public boolean hadOlderLeader(NodeId node) {
+        return callerAt(node).hadOlderLeader;
+    }
+
+    /** Checks a command that any state machine applies. */
+    public void applied(long serial, long index) {
+        Caller caller = callers.get(serial);
+        if (caller != null && !caller.hadOlderLeader) {
+            succeeded(serial, index);
+        }
+    }
+
+    /** Checks a command whose call has returned this index. */
+    public void succeeded(long serial, long index) {
+        Caller caller = callers.remove(serial);
+        if (caller == null) {
+            return;
+        }
+        Map.Entry<Long, Long> earlier = caller.indexes.lowerEntry(serial);
+        Map.Entry<Long, Long> later = caller.indexes.higherEntry(serial);
+        if ((earlier != null && earlier.getValue() > index) || (later != null && later.getValue() < index)) {
+            throw new SafetyViolation(
+                    "CallOrder",
+                    "the calls of node " + caller.node + " take effect in another order (serial=index): " + earlier
+                            + ", " + serial + "=" + index + ", " + later);
+        }
+        caller.indexes.put(serial, index);
+    }
+}
