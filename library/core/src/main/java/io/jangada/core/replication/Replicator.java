@@ -191,8 +191,8 @@ public final class Replicator {
                         || unheardForNanos.applyAsLong(peer.id()) >= timing.electionTimeoutMinNanos()) {
                     peer.restart();
                 } else {
-                    // The link may only be slow. This probe follows the entries, so its response shows whether they are
-                    // lost.
+                    // The link may only be slow.
+                    // This probe follows the entries, so its response shows whether they are lost.
                     sender.repeatProbe(peer, out);
                 }
             }

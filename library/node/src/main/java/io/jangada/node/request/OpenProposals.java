@@ -370,7 +370,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
                                         + " effect")));
     }
 
-    /** Holds or fails the commands that can no longer be committed. */
+    /** Holds or fails the commands that will never be committed. */
     public void decide(RaftStatus status, long nowNanos) {
         while (!undecided.isEmpty()) {
             Request.Propose<R> lost = undecided.iterator().next();
