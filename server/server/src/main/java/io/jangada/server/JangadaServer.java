@@ -4,32 +4,20 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.ReadPool;
 import io.jangada.server.auth.AccessControl;
-import io.jangada.server.auth.TokenUpkeep;
 import io.jangada.server.auth.Tokens;
-import io.jangada.server.cluster.AlarmUpkeep;
-import io.jangada.server.cluster.AutoCompaction;
-import io.jangada.server.cluster.ClusterFeature;
-import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DamageWatch;
-import io.jangada.server.cluster.DiskSpaceReclaimer;
-import io.jangada.server.cluster.DivergenceCheck;
-import io.jangada.server.cluster.FormatUpgrade;
 import io.jangada.server.cluster.Identity;
-import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.LeaderWatch;
-import io.jangada.server.cluster.LeaseExpiry;
-import io.jangada.server.cluster.MemberAddress;
-import io.jangada.server.cluster.MemberAnnouncement;
 import io.jangada.server.cluster.MembershipRequests;
-import io.jangada.server.cluster.MovedMembers;
 import io.jangada.server.cluster.RemovalWatch;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ClientListeners;
@@ -52,7 +40,6 @@ import io.jangada.server.observe.StatusLog;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.tls.TlsSetup;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -69,7 +56,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class JangadaServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JangadaServer.class);
-    private static final Duration LEASES_TIMEOUT = Duration.ofSeconds(1);
 
     /** A request exists once as bytes and three times as work, and one address gets only a part of the budget. */
     private static final long BUDGET_PER_REQUEST_BYTE = 6;
@@ -194,10 +180,6 @@ public final class JangadaServer implements AutoCloseable {
 
     /** Opens the client port and starts the periodic jobs, which end with the port. */
     private void serve(Backend backend) {
-        KeyValueStore store = backend.store();
-        RaftNode<KvResponse> node = backend.node();
-        ClusterView clusterView = backend.clusterView();
-        DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(node, store);
         ClientPort port = ClientPort.open(
                 backend,
                 listenUrls(),
@@ -212,29 +194,12 @@ public final class JangadaServer implements AutoCloseable {
                 .map(url -> url.port() == 0 ? new HttpUrl(url.secure(), url.host(), port.number()) : url)
                 .toList();
         LOG.info("listening for clients on {}; client URLs in member lists: {}", config.listenClientUrls(), clientUrls);
-        LeaseExpiry.begin(backend, port.timer());
-        new AutoCompaction(node, store, backend.requests(), port.timer(), config.history()).begin();
-        new TokenUpkeep(backend.access().tokens(), backend.requests(), port.timer()).begin();
-        new RemovalWatch(node, clusterView.self(), events, port.timer()).begin();
-        MemberAddress described = new MemberAddress(
-                config.name(),
-                List.of(config.advertisePeerUrl()),
-                clientUrls,
-                ClusterFeatures.OWN_LEVEL,
-                IndexQuota.announcement());
-        MemberAnnouncement description = new MemberAnnouncement(
-                clusterView, backend.membership(), port.timer(), described, new MovedMembers(config));
-        AlarmUpkeep alarms = new AlarmUpkeep(backend, port.timer(), reclaimer::setQuotaExceeded, port::endStreams);
-        DivergenceCheck divergence =
-                new DivergenceCheck(backend, port.timer(), backend.readPool().wholeStore());
-        announceServing(backend.requests(), clusterView, port, () -> {
+        new RemovalWatch(backend.node(), backend.clusterView().self(), events, port.timer()).begin();
+        new ServerJobs(backend, config, port::timer).begin(clientUrls, port::endStreams, () -> {
+            LOG.info("ready to serve client requests");
             if (!served.getAndSet(true)) {
                 events.serving();
             }
-            alarms.begin();
-            new FormatUpgrade(backend.store(), clusterView.features()).begin(port.timer());
-            divergence.begin();
-            description.begin();
         });
         repair.watch(backend);
     }
@@ -354,7 +319,7 @@ public final class JangadaServer implements AutoCloseable {
         node.onStatusChange(new StatusLog(clusterView, events)::changed);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests =
-                new ClusterRequests<>(node, watch, config.limits().maxPendingRequests());
+                new ClusterRequests<>(node, watch, config.limits().maxPendingRequests(), Clock.SYSTEM);
         ReadPool readPool =
                 new ReadPool(Math.max(2, Runtime.getRuntime().availableProcessors()), Limit.READ_QUEUE.value());
         opened("read pool", readPool);
@@ -365,7 +330,7 @@ public final class JangadaServer implements AutoCloseable {
                 watch,
                 DamageWatch.begin(node, store),
                 requests,
-                new MembershipRequests(node, watch),
+                new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
                 new AccessControl(store, tokens(), config.security().clients().identifiesUsers()),
                 config.limits(),
@@ -392,24 +357,6 @@ public final class JangadaServer implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new StartException("cannot use --auth-token: " + e.getMessage(), e);
         }
-    }
-
-    private static void announceServing(
-            ClusterRequests<KvResponse> requests, ClusterView clusterView, ClientPort clientPort, Runnable serving) {
-        long noDeadline = System.nanoTime() + Duration.ofDays(365).toNanos();
-        requests.readBarrier(noDeadline, clientPort.timer()).whenComplete((index, failure) -> {
-            if (failure == null) {
-                // A new cluster needs a moment for leases. A cluster with a member of release 0.1.0 serves without
-                // them.
-                clusterView
-                        .features()
-                        .await(ClusterFeature.LEASES, LEASES_TIMEOUT, clientPort.timer())
-                        .thenRun(() -> {
-                            LOG.info("ready to serve client requests");
-                            serving.run();
-                        });
-            }
-        });
     }
 
     private synchronized void opened(String name, AutoCloseable closing) {

@@ -1,6 +1,7 @@
 package io.jangada.server;
 
 import io.jangada.api.ClusterId;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -51,8 +52,8 @@ public final class TestMember implements AutoCloseable {
                         new ClusterId(5), members[0], () -> node.status().raft().membership()),
                 watch,
                 new DamageWatch(),
-                new ClusterRequests<>(node, watch, 100),
-                new MembershipRequests(node, watch),
+                new ClusterRequests<>(node, watch, 100, Clock.SYSTEM),
+                new MembershipRequests(node, watch, Clock.SYSTEM),
                 new ReadPool(1, 1),
                 new AccessControl(store, Tokens.of(TokenSettings.simple(second), budget), true),
                 new ServerLimits(

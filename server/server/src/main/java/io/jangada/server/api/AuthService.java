@@ -85,7 +85,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         this.access = backend.access();
         FeatureWait features = new FeatureWait(backend.clusterView().features(), backend.requests());
         this.firstUser = new FirstUserCheck(backend.store(), backend.clusterView(), features);
-        this.passwords = new Passwords(backend.budget());
+        this.passwords =
+                new Passwords(backend.readPool().dedicated(), backend.requests().clock()::nanoTime, backend.budget());
         this.hashedPasswords = new HashedPasswords(backend.clusterView(), features);
         this.logins = new Logins(access, passwords);
         this.watch = backend.watch();

@@ -8,6 +8,7 @@ import io.jangada.backup.store.ArrayOutput;
 import io.jangada.etcd.rpc.SnapshotResponse;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.auth.AccessControl;
@@ -32,6 +33,7 @@ import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,18 +59,15 @@ final class Backups {
     private final BackupSettings settings;
     private final ClusterView clusterView;
     private final EtcdHeaders headers;
+    private final Executor threads;
     private final Semaphore free = new Semaphore(Limit.BACKUPS.value());
 
-    Backups(
-            KeyValueStore store,
-            AccessControl access,
-            ClusterView clusterView,
-            EtcdHeaders headers,
-            BackupSettings settings) {
-        this.settings = settings;
-        this.store = store;
-        this.access = access;
-        this.clusterView = clusterView;
+    Backups(Backend backend, EtcdHeaders headers) {
+        this.settings = backend.limits().backups();
+        this.store = backend.store();
+        this.access = backend.access();
+        this.clusterView = backend.clusterView();
+        this.threads = backend.readPool().dedicated();
         this.headers = headers;
     }
 
@@ -87,10 +86,8 @@ final class Backups {
         observer.setOnCancelHandler(blobs::look);
         blobs.look();
         Caller caller = Caller.current().atArrival();
-        Thread thread = new Thread(() -> run(caller, blobs), "jangada-backup");
-        thread.setDaemon(true);
         try {
-            thread.start();
+            threads.execute(() -> run(caller, blobs));
         } catch (Throwable e) {
             work.close();
             free.release();

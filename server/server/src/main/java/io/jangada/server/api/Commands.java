@@ -92,7 +92,7 @@ final class Commands {
 
     /** Executes a command of this caller with the usual time limit. */
     CompletableFuture<KvResponse> propose(KvRequest request, Caller caller, ScheduledExecutorService timer) {
-        return propose(access.authorized(caller, request), System.nanoTime() + timeout.toNanos(), timer);
+        return propose(access.authorized(caller, request), requests.deadlineAfter(timeout), timer);
     }
 
     private CompletableFuture<KvResponse> propose(

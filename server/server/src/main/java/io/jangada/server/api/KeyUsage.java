@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.kv.StoreUsage;
 import io.jangada.kv.UsageQuery;
 import io.jangada.server.api.call.Backend;
@@ -19,10 +20,11 @@ public final class KeyUsage {
     private static final int MAX_SAMPLES = 31;
 
     private final Backend backend;
+    private final Clock clock;
     private final Deque<Sample> samples = new ArrayDeque<>();
     private boolean catchingUp;
 
-    /** The revision at a {@link System#nanoTime}. The store itself has no times. */
+    /** The revision at a {@link Clock#nanoTime}. The store itself has no times. */
     private record Sample(long revision, long nanos) {}
 
     /**
@@ -35,6 +37,7 @@ public final class KeyUsage {
 
     public KeyUsage(Backend backend) {
         this.backend = backend;
+        this.clock = backend.requests().clock();
     }
 
     /** Records the revisions of the last minute on the timer's thread. */
@@ -64,7 +67,7 @@ public final class KeyUsage {
     }
 
     private void addSample() {
-        samples.addLast(new Sample(backend.store().revision(), System.nanoTime()));
+        samples.addLast(new Sample(backend.store().revision(), clock.nanoTime()));
         if (samples.size() > MAX_SAMPLES) {
             samples.removeFirst();
         }
@@ -76,16 +79,16 @@ public final class KeyUsage {
         return samples.stream()
                 .filter(sample -> sample.revision() >= compactRevision)
                 .findFirst()
-                .orElseGet(() -> new Sample(backend.store().revision(), System.nanoTime()));
+                .orElseGet(() -> new Sample(backend.store().revision(), clock.nanoTime()));
     }
 
     /**
      * Scans the index, which can take seconds. Fails unless the caller may read all keys with the prefix.
      *
-     * @param deadlineNanos a {@link System#nanoTime}; shortly before it, the scan stops with an incomplete result
+     * @param deadlineNanos a {@link Clock#nanoTime}; shortly before it, the scan stops with an incomplete result
      */
     Result measure(Caller caller, UsageQuery query, long deadlineNanos) {
-        long stopNanos = deadlineNanos - (deadlineNanos - System.nanoTime()) / 5;
+        long stopNanos = deadlineNanos - (deadlineNanos - clock.nanoTime()) / 5;
         if (backend.alarms().isCorrupt()) {
             throw new ServerException(ServerError.CORRUPT);
         }
@@ -94,8 +97,8 @@ public final class KeyUsage {
 
     private Result scan(UsageQuery query, long stopNanos) {
         Sample oldest = oldestSample();
-        Duration window = Duration.ofNanos(System.nanoTime() - oldest.nanos());
+        Duration window = Duration.ofNanos(clock.nanoTime() - oldest.nanos());
         return new Result(
-                backend.store().usage(query, oldest.revision(), () -> System.nanoTime() - stopNanos < 0), window);
+                backend.store().usage(query, oldest.revision(), () -> clock.nanoTime() - stopNanos < 0), window);
     }
 }

@@ -90,7 +90,7 @@ final class LeaseRenewals {
         };
         Future<?> late = timer.schedule(sendNext, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         // The first stage also turns an exception of the second into a failure, which the clients then receive.
-        features.require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, System.nanoTime() + timeout.toNanos(), timer)
+        features.require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, requests.deadlineAfter(timeout), timer)
                 .thenCompose(available ->
                         propose(KvCommands.encode(new LeaseRenewRequest(List.copyOf(batch.keySet()))), timer))
                 // In one task of the event loop, the responses share a write to the socket.
@@ -108,7 +108,7 @@ final class LeaseRenewals {
      * the leader, the leases would otherwise expire while their owners wait for the response.
      */
     private CompletableFuture<KvResponse> propose(byte[] command, ScheduledExecutorService timer) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos = requests.deadlineAfter(timeout);
         CompletableFuture<KvResponse> response = requests.proposeUrgently(command, deadlineNanos, timer);
         Future<?> repetition = timer.scheduleWithFixedDelay(
                 () -> requests.proposeUrgently(command, deadlineNanos, timer),

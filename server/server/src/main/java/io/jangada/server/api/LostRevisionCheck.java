@@ -63,7 +63,7 @@ final class LostRevisionCheck {
             // The barrier proves nothing for watches that arrive after its start.
             List<ClientWatch> covered = List.copyOf(unchecked);
             long deadlineNanos =
-                    System.nanoTime() + backend.limits().requestTimeout().toNanos();
+                    backend.requests().deadlineAfter(backend.limits().requestTimeout());
             backend.requests()
                     .readBarrier(deadlineNanos, eventLoop)
                     .whenCompleteAsync((index, failure) -> barrierEnded(covered, failure == null), eventLoop);

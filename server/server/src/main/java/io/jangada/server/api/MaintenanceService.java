@@ -76,12 +76,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
         this.asRoot = new RootCalls(backend);
-        this.backups = new Backups(
-                backend.store(),
-                backend.access(),
-                backend.clusterView(),
-                headers,
-                backend.limits().backups());
+        this.backups = new Backups(backend, headers);
         this.wholeStoreReads = backend.readPool().wholeStore();
         this.reads = new StoreReads(backend.readPool());
         this.alarms = backend.alarms();

@@ -64,7 +64,7 @@ final class WaitingClients {
         private final boolean renewsLease;
         private final StandingPermission permission;
         private final long timeoutMillis = IncomingCall.current().timeoutMillis();
-        private final long startNanos = System.nanoTime();
+        private final long startNanos = IncomingCall.current().arrivalNanos();
 
         Waiter(Bytes prefix, UnaryCall<?> call, boolean renewsLease) {
             this.prefix = prefix;
@@ -103,7 +103,7 @@ final class WaitingClients {
             List<Future<?>> timers = new ArrayList<>();
             if (timeoutMillis > 0) {
                 // A client that has lost its network cannot cancel the call.
-                long leftNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis) - (System.nanoTime() - startNanos);
+                long leftNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis) - (call.nanoTime() - startNanos);
                 Runnable timeOut =
                         () -> first.completeExceptionally(new ServerException(ServerError.DEADLINE_EXCEEDED));
                 timers.add(call.eventLoop().schedule(timeOut, leftNanos, TimeUnit.NANOSECONDS));

@@ -81,7 +81,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private long progressRequestedAt;
 
     /** The time before which the watches are not checked for a progress report again. */
-    private long nextProgressCheckNanos = System.nanoTime();
+    private long nextProgressCheckNanos = call().nanoTime();
 
     private boolean retryScheduled;
     private @Nullable Future<?> progressReports;
@@ -412,7 +412,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             return;
         }
         if (watches.size() > FEW_WATCHES) {
-            long now = System.nanoTime();
+            long now = call().nanoTime();
             if (now - nextProgressCheckNanos < 0) {
                 retrySoon();
                 return;

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
@@ -34,16 +33,8 @@ public final class Passwords {
     private final RecentPasswords recent;
     private final BiPredicate<String, String> matcher;
 
-    public Passwords(ClientBudget budget) {
-        this(
-                PasswordHash::matches,
-                Executors.newCachedThreadPool(task -> {
-                    Thread thread = new Thread(task, "jangada-password");
-                    thread.setDaemon(true);
-                    return thread;
-                }),
-                System::nanoTime,
-                budget);
+    public Passwords(Executor threads, LongSupplier nanoClock, ClientBudget budget) {
+        this(PasswordHash::matches, threads, nanoClock, budget);
     }
 
     /** @param matcher returns whether a password has a hash */

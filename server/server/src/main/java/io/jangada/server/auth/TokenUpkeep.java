@@ -31,6 +31,6 @@ public final class TokenUpkeep {
         // If this fails, the next use of each token repeats it.
         tokens.extension()
                 .ifPresent(extension ->
-                        requests.propose(KvCommands.encode(extension), System.nanoTime() + LIMIT.toNanos(), timer));
+                        requests.propose(KvCommands.encode(extension), requests.deadlineAfter(LIMIT), timer));
     }
 }

@@ -107,7 +107,7 @@ public final class AlarmUpkeep {
         }
         List<NodeId> voters = clusterView.currentMembership().voters();
         if (corrupt && node.status().raft().leads() && !voters.stream().allMatch(alarms::isCorrupt)) {
-            membership.transfer(NodeId.NONE, System.nanoTime() + LIMIT.toNanos(), timer);
+            membership.transfer(NodeId.NONE, requests.deadlineAfter(LIMIT), timer);
         }
     }
 
@@ -166,7 +166,7 @@ public final class AlarmUpkeep {
             return;
         }
         byte[] command = KvCommands.encode(new AlarmChangeRequest(raise, alarm));
-        requests.propose(command, System.nanoTime() + LIMIT.toNanos(), timer).thenAccept(response -> {
+        requests.propose(command, requests.deadlineAfter(LIMIT), timer).thenAccept(response -> {
             if (response instanceof KvResponse.AlarmChange change && change.changed()) {
                 String name = clusterView.nameOf(new NodeId(alarm.member()));
                 if (raise) {

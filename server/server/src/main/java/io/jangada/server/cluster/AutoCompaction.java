@@ -77,7 +77,7 @@ public final class AutoCompaction {
         // Revision 1 is the empty store, so a compaction there would remove nothing.
         if (node.status().raft().leads() && oldest > Math.max(1, store.compactRevision())) {
             byte[] command = KvCommands.encode(store.auth().ofServer(new CompactRequest(oldest, false)));
-            requests.propose(command, System.nanoTime() + LIMIT.toNanos(), timer)
+            requests.propose(command, requests.deadlineAfter(LIMIT), timer)
                     .whenComplete((response, failure) -> log(oldest, response, failure));
         }
     }

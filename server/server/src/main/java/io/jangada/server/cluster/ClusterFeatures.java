@@ -2,12 +2,8 @@ package io.jangada.server.cluster;
 
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -42,7 +38,6 @@ public final class ClusterFeatures {
             .orElseThrow();
 
     private static final int IDENTITY_LEVEL = 1;
-    private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final Supplier<Membership> membership;
 
@@ -71,35 +66,5 @@ public final class ClusterFeatures {
         return current.members().stream()
                 .filter(id -> Member.of(id, current).level() < level)
                 .toList();
-    }
-
-    /**
-     * Waits for a feature, because the members of a new cluster need a moment to announce it.
-     *
-     * @return a future that completes with true when the feature is available, or with false after the timeout
-     */
-    public CompletableFuture<Boolean> await(ClusterFeature feature, Duration timeout, ScheduledExecutorService timer) {
-        CompletableFuture<Boolean> available = new CompletableFuture<>();
-        poll(feature, System.nanoTime(), timeout.toNanos(), timer, available);
-        return available;
-    }
-
-    private void poll(
-            ClusterFeature feature,
-            long startNanos,
-            long timeoutNanos,
-            ScheduledExecutorService timer,
-            CompletableFuture<Boolean> available) {
-        long waitedNanos = System.nanoTime() - startNanos;
-        if (isAvailable(feature)) {
-            available.complete(true);
-        } else if (waitedNanos >= timeoutNanos) {
-            available.complete(false);
-        } else {
-            // The pauses grow, so that a short wait ends promptly and a long one needs few checks.
-            long pauseNanos = Math.min(Math.max(MIN_PAUSE_NANOS, waitedNanos / 8), timeoutNanos - waitedNanos);
-            timer.schedule(
-                    () -> poll(feature, startNanos, timeoutNanos, timer, available), pauseNanos, TimeUnit.NANOSECONDS);
-        }
     }
 }

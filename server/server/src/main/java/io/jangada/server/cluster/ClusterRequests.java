@@ -2,9 +2,11 @@ package io.jangada.server.cluster;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
+import io.jangada.api.spi.Clock;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,19 +43,32 @@ public final class ClusterRequests<R> {
     private final LongAdder failedReads = new LongAdder();
     private final BiConsumer<Object, Throwable> proposalEnded = this::proposalEnded;
     private final BiConsumer<Object, Throwable> readEnded = this::readEnded;
-    private final Deadlines deadlines = new Deadlines();
+    private final Clock clock;
+    private final Deadlines deadlines;
     private volatile boolean hasBeenCurrent;
 
-    public ClusterRequests(RaftNode<R> node, LeaderWatch watch, int maxPending) {
+    public ClusterRequests(RaftNode<R> node, LeaderWatch watch, int maxPending, Clock clock) {
         this.node = node;
         this.watch = watch;
         this.maxPending = maxPending;
+        this.clock = clock;
+        this.deadlines = new Deadlines(clock);
+    }
+
+    /** Returns the clock of all deadlines. */
+    public Clock clock() {
+        return clock;
+    }
+
+    /** Returns the deadline of a request that starts now. */
+    public long deadlineAfter(Duration timeout) {
+        return clock.nanoTime() + timeout.toNanos();
     }
 
     /**
      * Replicates a command.
      *
-     * @param deadlineNanos the deadline, a time of {@link System#nanoTime}
+     * @param deadlineNanos the deadline, a time of the {@link #clock}
      * @param timer checks the deadline
      */
     public CompletableFuture<R> propose(byte[] command, long deadlineNanos, ScheduledExecutorService timer) {

@@ -1,5 +1,6 @@
 package io.jangada.server.cluster;
 
+import io.jangada.api.spi.Clock;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,6 +16,11 @@ final class Deadlines {
 
     private final Queue<RetryingRequest<?>> requests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final Clock clock;
+
+    Deadlines(Clock clock) {
+        this.clock = clock;
+    }
 
     /** Watches a request until it ends. The timer runs the next check if none is planned. */
     void add(RetryingRequest<?> request, ScheduledExecutorService timer) {
@@ -30,7 +36,7 @@ final class Deadlines {
 
     private void check(ScheduledExecutorService timer) {
         scheduled.set(false);
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         boolean unused = requests.removeIf(request -> request.endIfLate(now));
         if (!requests.isEmpty()) {
             schedule(timer);

@@ -9,6 +9,7 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.TxnRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -70,13 +71,13 @@ public final class DiskSpaceReclaimer {
         long committed = member.node().status().raft().commitIndex();
         CompletableFuture<Boolean> done =
                 store.physicalCompaction(store.compactRevision()).thenCompose(removed -> store.reclaimSpace());
-        long timeoutNanos = member.limits().requestTimeout().toNanos();
+        Duration timeout = member.limits().requestTimeout();
         for (int replaced = 0; replaced < snapshots; replaced++) {
             done = done.thenCompose(
                     rewritten -> !rewritten || member.node().status().raft().snapshotIndex() == 0
                             ? CompletableFuture.completedFuture(rewritten)
                             : member.requests()
-                                    .proposeUrgently(NOTHING, System.nanoTime() + timeoutNanos, timer)
+                                    .proposeUrgently(NOTHING, member.requests().deadlineAfter(timeout), timer)
                                     .thenCompose(response -> snapshotWithoutLog(member.node(), committed))
                                     .thenApply(snapshot -> true));
         }

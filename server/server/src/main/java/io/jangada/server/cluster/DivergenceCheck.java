@@ -182,6 +182,6 @@ public final class DivergenceCheck {
 
     /** A command that fails is not repeated: the next mark leads to the same result. */
     private void propose(KvRequest request) {
-        requests.propose(KvCommands.encode(request), System.nanoTime() + LIMIT.toNanos(), timer);
+        requests.propose(KvCommands.encode(request), requests.deadlineAfter(LIMIT), timer);
     }
 }

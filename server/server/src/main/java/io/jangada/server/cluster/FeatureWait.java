@@ -30,8 +30,8 @@ public final class FeatureWait {
             ClusterFeature feature, long deadlineNanos, ScheduledExecutorService timer) {
         return features.isAvailable(feature)
                 ? CompletableFuture.completedFuture(true)
-                : requests.readBarrier(deadlineNanos, timer)
-                        .thenCompose(index -> features.await(feature, ANNOUNCEMENTS, timer));
+                : requests.readBarrier(deadlineNanos, timer).thenCompose(index -> new Polling(requests.clock(), timer)
+                        .until(() -> features.isAvailable(feature), ANNOUNCEMENTS));
     }
 
     /** Like {@link #isAvailable}, but the future fails with this error if the feature is missing. */

@@ -2,9 +2,10 @@ package io.jangada.server.cluster;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -16,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class LeaderWatch {
     private final RaftNode<?> node;
     private final AtomicLong generation = new AtomicLong();
-    private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> waiting = Collections.synchronizedSet(new LinkedHashSet<>());
 
     public LeaderWatch(RaftNode<?> node) {
         this.node = node;

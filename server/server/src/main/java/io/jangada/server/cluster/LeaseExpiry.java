@@ -57,6 +57,6 @@ public final class LeaseExpiry {
     }
 
     private void propose(KvRequest request) {
-        requests.proposeUrgently(KvCommands.encode(request), System.nanoTime() + LIMIT.toNanos(), timer);
+        requests.proposeUrgently(KvCommands.encode(request), requests.deadlineAfter(LIMIT), timer);
     }
 }

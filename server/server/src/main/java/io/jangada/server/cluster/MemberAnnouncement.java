@@ -7,8 +7,8 @@ import io.jangada.core.model.NodeId;
 import io.jangada.server.config.HttpUrl;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,19 +28,17 @@ public final class MemberAnnouncement {
 
     private final ClusterView clusterView;
     private final MembershipRequests gateway;
+    private final ClusterRequests<?> requests;
     private final ScheduledExecutorService timer;
     private final MemberAddress wanted;
     private final MovedMembers moved;
     private long pauseMillis = FIRST_PAUSE_MILLIS;
 
     public MemberAnnouncement(
-            ClusterView clusterView,
-            MembershipRequests gateway,
-            ScheduledExecutorService timer,
-            MemberAddress wanted,
-            MovedMembers moved) {
-        this.clusterView = clusterView;
-        this.gateway = gateway;
+            LocalMember member, ScheduledExecutorService timer, MemberAddress wanted, MovedMembers moved) {
+        this.clusterView = member.clusterView();
+        this.gateway = member.membership();
+        this.requests = member.requests();
         this.timer = timer;
         this.wanted = wanted;
         this.moved = moved;
@@ -56,16 +54,15 @@ public final class MemberAnnouncement {
         if (!now.isMember(clusterView.self())) {
             later();
         } else if (!isKnown(now)) {
-            gateway.change(this::plan, System.nanoTime() + LIMIT.toNanos(), timer)
-                    .whenComplete((done, failure) -> {
-                        if (failure == null) {
-                            LOG.info("announced this member's name and client URLs to the cluster");
-                            checkAgain();
-                        } else {
-                            LOG.debug("cannot announce this member's name to the cluster yet", failure);
-                            timer.execute(this::later);
-                        }
-                    });
+            gateway.change(this::plan, requests.deadlineAfter(LIMIT), timer).whenComplete((done, failure) -> {
+                if (failure == null) {
+                    LOG.info("announced this member's name and client URLs to the cluster");
+                    checkAgain();
+                } else {
+                    LOG.debug("cannot announce this member's name to the cluster yet", failure);
+                    timer.execute(this::later);
+                }
+            });
         } else {
             checkAgain();
         }
@@ -102,7 +99,7 @@ public final class MemberAnnouncement {
 
     /** Schedules the next check. The random part prevents members that start together from repeatedly conflicting. */
     private void later() {
-        long jitter = ThreadLocalRandom.current().nextLong(pauseMillis);
+        long jitter = new SplittableRandom(requests.clock().nanoTime()).nextLong(pauseMillis);
         timer.schedule(this::look, pauseMillis + jitter, TimeUnit.MILLISECONDS);
         pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
     }

@@ -3,6 +3,7 @@ package io.jangada.server.cluster;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
@@ -36,11 +37,14 @@ public final class MembershipRequests {
 
     private final RaftNode<?> node;
     private final LeaderWatch watch;
-    private final Deadlines deadlines = new Deadlines();
+    private final Clock clock;
+    private final Deadlines deadlines;
 
-    public MembershipRequests(RaftNode<?> node, LeaderWatch watch) {
+    public MembershipRequests(RaftNode<?> node, LeaderWatch watch, Clock clock) {
         this.node = node;
         this.watch = watch;
+        this.clock = clock;
+        this.deadlines = new Deadlines(clock);
     }
 
     /** Creates a change based on the current membership, or throws the error that the client receives. */
@@ -50,7 +54,7 @@ public final class MembershipRequests {
     /** Changes the membership. The future completes when no part of the change is in progress. */
     public CompletableFuture<MembershipAt> change(Plan plan, long deadlineNanos, ScheduledExecutorService timer) {
         Supplier<CompletableFuture<MembershipAt>> action =
-                () -> planned(plan, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
+                () -> planned(plan, Duration.ofNanos(Math.max(1, deadlineNanos - clock.nanoTime())));
         return new RetryingRequest<>(action, watch, timer, deadlineNanos).start(deadlines);
     }
 
@@ -105,7 +109,7 @@ public final class MembershipRequests {
      */
     public CompletableFuture<NodeId> transfer(NodeId target, long deadlineNanos, ScheduledExecutorService timer) {
         Supplier<CompletableFuture<NodeId>> action =
-                () -> node.transferLeadership(target, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())))
+                () -> node.transferLeadership(target, Duration.ofNanos(Math.max(1, deadlineNanos - clock.nanoTime())))
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(transferFailure(failure)));
         // The node reports a transfer that times out itself, shortly after the deadline.
         return new RetryingRequest<>(action, watch, timer, deadlineNanos + REPORT_NANOS).start(deadlines);

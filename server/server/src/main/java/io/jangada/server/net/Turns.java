@@ -14,17 +14,18 @@ public final class Turns {
 
     private final EventLoop eventLoop;
     private final Deque<Runnable> tasks = new ArrayDeque<>(2);
-    private long endNanos = System.nanoTime();
+    private long endNanos;
     /** True while a turn runs or is scheduled. */
     private boolean active;
 
-    Turns(EventLoop eventLoop) {
+    public Turns(EventLoop eventLoop) {
         this.eventLoop = eventLoop;
+        this.endNanos = eventLoop.ticker().nanoTime();
     }
 
     /** Returns whether the last turn has time left. If not, pass further work to {@link #add}. */
     public boolean hasTime() {
-        return System.nanoTime() - endNanos < 0;
+        return eventLoop.ticker().nanoTime() - endNanos < 0;
     }
 
     /** Runs a task after the waiting ones, but not before this method returns. */
@@ -59,7 +60,7 @@ public final class Turns {
 
     private void run() {
         active = true;
-        endNanos = System.nanoTime() + TURN_NANOS;
+        endNanos = eventLoop.ticker().nanoTime() + TURN_NANOS;
         try {
             while (!tasks.isEmpty() && hasTime()) {
                 tasks.remove().run();

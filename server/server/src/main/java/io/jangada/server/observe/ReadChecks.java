@@ -47,7 +47,7 @@ final class ReadChecks {
         if (!backend.watch().leaderKnown()) {
             return CompletableFuture.failedFuture(new ServerException(ServerError.NO_LEADER));
         }
-        long deadline = System.nanoTime() + backend.limits().requestTimeout().toNanos();
+        long deadline = backend.requests().deadlineAfter(backend.limits().requestTimeout());
         return backend.requests().readBarrier(deadline, timer);
     }
 

@@ -44,11 +44,16 @@ public interface IncomingCall {
     /** Returns the measurements of all calls of this port. */
     CallCounts counts();
 
-    /** Returns the {@link System#nanoTime} at which the headers of this call arrived. */
+    /** Returns the {@link #nanoTime} at which the headers of this call arrived. */
     long arrivalNanos();
 
     /** Returns the size of the latest request message. */
     int requestBytes();
+
+    /** Returns the time of the member's clock, which is virtual in a simulation. */
+    default long nanoTime() {
+        return System.nanoTime();
+    }
 
     default EventLoop eventLoop() {
         return channel().eventLoop();

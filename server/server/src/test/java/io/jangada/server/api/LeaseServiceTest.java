@@ -9,6 +9,7 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
+import io.jangada.api.spi.Clock;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.LeaseGrantRequest;
 import io.jangada.etcd.rpc.LeaseGrantResponse;
@@ -137,7 +138,7 @@ class LeaseServiceTest {
             grant(id, 30);
         }
         LeaseRenewals batching = new LeaseRenewals(
-                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100),
+                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100, Clock.SYSTEM),
                 new FeatureWait(
                         port.backend().clusterView().features(), port.backend().requests()),
                 Duration.ofSeconds(60));

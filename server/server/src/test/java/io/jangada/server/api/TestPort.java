@@ -4,6 +4,7 @@ import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.grpc.GrpcClientBuilder;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import io.jangada.api.ClusterId;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -96,7 +97,8 @@ public final class TestPort implements AutoCloseable {
                 128,
                 backups);
         LeaderWatch watch = new LeaderWatch(node);
-        ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, limits.maxPendingRequests());
+        ClusterRequests<KvResponse> requests =
+                new ClusterRequests<>(node, watch, limits.maxPendingRequests(), Clock.SYSTEM);
         backend = new Backend(
                 node,
                 store,
@@ -104,7 +106,7 @@ public final class TestPort implements AutoCloseable {
                 watch,
                 new DamageWatch(),
                 requests,
-                new MembershipRequests(node, watch),
+                new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
                 access,
                 limits,

@@ -2,6 +2,7 @@ package io.jangada.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
@@ -140,7 +141,8 @@ class AutoCompactionTest {
     }
 
     private AutoCompaction compaction(HistoryLimit limit) {
-        return new AutoCompaction(node, store, new ClusterRequests<>(node, new LeaderWatch(node), 100), timer, limit);
+        return new AutoCompaction(
+                node, store, new ClusterRequests<>(node, new LeaderWatch(node), 100, Clock.SYSTEM), timer, limit);
     }
 
     private static void check(AutoCompaction compaction, int times) {

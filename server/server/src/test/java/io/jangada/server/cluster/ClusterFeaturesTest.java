@@ -7,6 +7,7 @@ import static io.jangada.server.cluster.ClusterFeature.STATE_MARKS;
 import static io.jangada.server.cluster.ClusterFeature.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -80,8 +81,11 @@ class ClusterFeaturesTest {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try {
             setMembers(7, "");
-            CompletableFuture<Boolean> patient = features.await(USERS, Duration.ofDays(1), timer);
-            assertThat(features.await(USERS, Duration.ofMillis(10), timer).get(1, TimeUnit.MINUTES))
+            CompletableFuture<Boolean> patient =
+                    new Polling(Clock.SYSTEM, timer).until(() -> features.isAvailable(USERS), Duration.ofDays(1));
+            assertThat(new Polling(Clock.SYSTEM, timer)
+                            .until(() -> features.isAvailable(USERS), Duration.ofMillis(10))
+                            .get(1, TimeUnit.MINUTES))
                     .isFalse();
             assertThat(patient).isNotDone();
             setMembers(7, "level=2");

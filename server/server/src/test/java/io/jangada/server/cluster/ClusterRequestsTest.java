@@ -11,6 +11,7 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.model.NodeId;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
@@ -32,7 +33,7 @@ class ClusterRequestsTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final FakeNode<String> node = new FakeNode<>(SELF, (index, term, command) -> "applied " + index);
     private final LeaderWatch watch = new LeaderWatch(node);
-    private final ClusterRequests<String> requests = new ClusterRequests<>(node, watch, 3);
+    private final ClusterRequests<String> requests = new ClusterRequests<>(node, watch, 3, Clock.SYSTEM);
 
     @AfterEach
     void stopTimer() {

@@ -3,6 +3,7 @@ package io.jangada.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.error.OverloadedException;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
@@ -32,7 +33,7 @@ class LeaseExpiryTest {
     private final LeaseExpiry expiry = new LeaseExpiry(
             node,
             store.leases(),
-            new ClusterRequests<>(node, new LeaderWatch(node), 100),
+            new ClusterRequests<>(node, new LeaderWatch(node), 100, Clock.SYSTEM),
             timer,
             Timing.ofMillis(50, 500, 1_000),
             () -> memoryIsShort);

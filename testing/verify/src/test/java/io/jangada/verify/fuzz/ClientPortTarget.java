@@ -12,6 +12,7 @@ import io.jangada.LocalNetwork;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.kv.KeyValueStore;
@@ -125,8 +126,8 @@ abstract class ClientPortTarget implements FuzzTarget {
                         .membership()),
                 watch,
                 new DamageWatch(),
-                new ClusterRequests<>(node, watch, 1_000),
-                new MembershipRequests(node, watch),
+                new ClusterRequests<>(node, watch, 1_000, Clock.SYSTEM),
+                new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
                 new AccessControl(store, Tokens.of(config.security().tokens(), budget), false),
                 config.limits(),

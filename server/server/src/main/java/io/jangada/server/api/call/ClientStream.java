@@ -59,7 +59,7 @@ public abstract class ClientStream<A> {
         }
         streams.add(stop);
         if (call.requiresLeader()) {
-            checkLeader(System.nanoTime());
+            checkLeader(call.nanoTime());
         }
     }
 
@@ -170,7 +170,7 @@ public abstract class ClientStream<A> {
     }
 
     private void checkLeader(long lastSeenNanos) {
-        long now = System.nanoTime();
+        long now = call.nanoTime();
         boolean known = streams.leaderKnown();
         if (!known && now - lastSeenNanos > streams.leaderPatienceNanos()) {
             fail(ServerError.NO_LEADER.status());

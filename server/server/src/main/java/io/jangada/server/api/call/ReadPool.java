@@ -2,7 +2,9 @@ package io.jangada.server.api.call;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -14,9 +16,14 @@ import java.util.concurrent.TimeUnit;
  * @param large reads or measures large or costly responses
  * @param parts accepts all tasks, because a response that has begun cannot be rejected. Each stream has at most one
  * @param wholeStore runs reads of the whole store, which can take minutes, one at a time
+ * @param dedicated gives each task a thread, for backups and password hashes. The callers limit their number
  */
 public record ReadPool(
-        ThreadPoolExecutor small, ThreadPoolExecutor large, ThreadPoolExecutor parts, ThreadPoolExecutor wholeStore)
+        ThreadPoolExecutor small,
+        ThreadPoolExecutor large,
+        ThreadPoolExecutor parts,
+        ThreadPoolExecutor wholeStore,
+        Executor dedicated)
         implements AutoCloseable {
     private static final int MAX_WHOLE_STORE_READS = 10;
 
@@ -25,7 +32,12 @@ public record ReadPool(
                 threads("jangada-read", threadCount, maxQueued),
                 threads("jangada-large-read", 2, maxQueued),
                 threads("jangada-part-read", 2, Integer.MAX_VALUE),
-                threads("jangada-store-read", 1, MAX_WHOLE_STORE_READS));
+                threads("jangada-store-read", 1, MAX_WHOLE_STORE_READS),
+                startEach(new DefaultThreadFactory("jangada-task", true)));
+    }
+
+    private static Executor startEach(ThreadFactory threads) {
+        return task -> threads.newThread(task).start();
     }
 
     private static ThreadPoolExecutor threads(String name, int count, int maxQueued) {

@@ -161,7 +161,7 @@ public final class StoreReads {
         }
 
         void run(long reservedBytes) {
-            startNanos = System.nanoTime();
+            startNanos = call.nanoTime();
             visitedBytes = 0;
             neededBytes = 0;
             chargedBytes = reservedBytes;
@@ -201,7 +201,7 @@ public final class StoreReads {
                     throw new ServerException(ServerError.TIMED_OUT);
                 }
             } else if (visitedBytes > SMALL_BYTES
-                    || (betweenOperations && System.nanoTime() - startNanos > COSTLY_NANOS)) {
+                    || (betweenOperations && call.nanoTime() - startNanos > COSTLY_NANOS)) {
                 costly = true;
                 // The next attempt waits for no memory.
                 neededBytes = 0;
@@ -238,7 +238,7 @@ public final class StoreReads {
     }
 
     private static boolean isLate(UnaryCall<?> call) {
-        return System.nanoTime() - call.deadlineNanos() >= 0;
+        return call.nanoTime() - call.deadlineNanos() >= 0;
     }
 
     /**
@@ -260,7 +260,7 @@ public final class StoreReads {
                 late.run();
             };
             this.alarm =
-                    call.eventLoop().schedule(expire, call.deadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    call.eventLoop().schedule(expire, call.deadlineNanos() - call.nanoTime(), TimeUnit.NANOSECONDS);
         }
 
         void submit() {

@@ -47,9 +47,14 @@ public abstract class TimedCall {
         slowNanos = 0;
     }
 
-    /** Begins a stage, and returns the current {@link System#nanoTime}. */
+    /** Returns the time of the member's clock. Thread-safe. */
+    public final long nanoTime() {
+        return context.nanoTime();
+    }
+
+    /** Begins a stage, and returns the current {@link #nanoTime}. */
     public final long enter(CallStage next) {
-        long now = System.nanoTime();
+        long now = nanoTime();
         if (now - stageStartNanos > longestNanos) {
             longest = stage;
             longestNanos = now - stageStartNanos;

@@ -274,7 +274,7 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
         CompletableFuture<?> done = new CompletableFuture<>();
         charge().keepUntil(done);
         Runnable expire = () -> awaited.whenComplete((value, failure) -> done.complete(null));
-        Future<?> late = eventLoop.schedule(expire, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        Future<?> late = eventLoop.schedule(expire, deadlineNanos - nanoTime(), TimeUnit.NANOSECONDS);
         release = () -> {
             late.cancel(false);
             done.complete(null);

@@ -1,0 +1,68 @@
+package io.jangada.server;
+
+import io.jangada.kv.model.KvResponse;
+import io.jangada.server.api.call.Backend;
+import io.jangada.server.auth.TokenUpkeep;
+import io.jangada.server.cluster.AlarmUpkeep;
+import io.jangada.server.cluster.AutoCompaction;
+import io.jangada.server.cluster.ClusterFeature;
+import io.jangada.server.cluster.ClusterFeatures;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.DiskSpaceReclaimer;
+import io.jangada.server.cluster.DivergenceCheck;
+import io.jangada.server.cluster.FormatUpgrade;
+import io.jangada.server.cluster.IndexQuota;
+import io.jangada.server.cluster.LeaseExpiry;
+import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.cluster.MemberAnnouncement;
+import io.jangada.server.cluster.MovedMembers;
+import io.jangada.server.cluster.Polling;
+import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.ServerConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+
+/**
+ * The periodic jobs of a member.
+ *
+ * @param timers returns a timer for each job. The jobs end with their timers
+ */
+public record ServerJobs(Backend backend, ServerConfig config, Supplier<ScheduledExecutorService> timers) {
+    private static final Duration LEASES_TIMEOUT = Duration.ofSeconds(1);
+
+    /**
+     * Starts the jobs. Some of them wait until the store is up to date.
+     *
+     * @param endStreams ends the watches of this member
+     * @param ready runs when this member can execute reads and writes
+     */
+    public void begin(List<HttpUrl> clientUrls, Runnable endStreams, Runnable ready) {
+        ClusterRequests<KvResponse> requests = backend.requests();
+        ClusterFeatures features = backend.clusterView().features();
+        MemberAddress address = new MemberAddress(
+                config.name(),
+                List.of(config.advertisePeerUrl()),
+                clientUrls,
+                ClusterFeatures.OWN_LEVEL,
+                IndexQuota.announcement());
+        DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(backend.node(), backend.store());
+        LeaseExpiry.begin(backend, timers.get());
+        new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), config.history()).begin();
+        new TokenUpkeep(backend.access().tokens(), requests, timers.get()).begin();
+        requests.readBarrier(requests.deadlineAfter(Duration.ofDays(365)), timers.get())
+                // A new cluster needs a moment for leases. One with a member of release 0.1.0 serves without them.
+                .thenCompose(current -> new Polling(requests.clock(), timers.get())
+                        .until(() -> features.isAvailable(ClusterFeature.LEASES), LEASES_TIMEOUT))
+                .thenRun(() -> {
+                    ready.run();
+                    new AlarmUpkeep(backend, timers.get(), reclaimer::setQuotaExceeded, endStreams).begin();
+                    new FormatUpgrade(backend.store(), features).begin(timers.get());
+                    new DivergenceCheck(
+                                    backend, timers.get(), backend.readPool().wholeStore())
+                            .begin();
+                    new MemberAnnouncement(backend, timers.get(), address, new MovedMembers(config)).begin();
+                });
+    }
+}
