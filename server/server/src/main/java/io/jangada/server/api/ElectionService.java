@@ -138,7 +138,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         if (!leader.getName().isEmpty() && !leader.getKey().startsWith(ByteStrings.of(prefix))) {
             throw mismatchOf("name");
         }
-        return new Place(prefix, ByteStrings.of(leader.getKey()), leader.getLease(), leader.getRev());
+        return new Place(prefix, ByteStrings.of(leader.getKey()), leader.getLease(), leader.getRev(), leader.getRev());
     }
 
     /** Returns the place to leave. Its key ends with its lease. */

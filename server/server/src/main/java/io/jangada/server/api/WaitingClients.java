@@ -7,7 +7,6 @@ import io.jangada.server.api.WaitingLine.Place;
 import io.jangada.server.api.call.OpenStreams;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.GrpcErrors;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
@@ -26,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 final class WaitingClients {
     private static final long TTL_SECONDS = 60;
 
-    /** The key of a client that leaves exists in its place, in the prefix, and twice in the command. */
-    private static final long LEAVING_KEY_COPIES = 4;
+    /** The key of a client that leaves exists in its place, in the prefix, and up to four times in the command. */
+    private static final long LEAVING_KEY_COPIES = 6;
 
     private final Commands commands;
     private final WaitingLine line;
@@ -128,7 +127,7 @@ final class WaitingClients {
         /** The command outlasts the call, so it has a charge of its own. */
         private void leave(Place place) {
             long bytes = LEAVING_KEY_COPIES * place.key().length();
-            call.charge().addUntil(line.leave(place, Caller.SERVER, call.eventLoop()), bytes);
+            call.charge().addUntil(line.abandon(place, call.eventLoop()), bytes);
         }
     }
 }

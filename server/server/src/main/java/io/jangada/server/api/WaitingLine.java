@@ -21,6 +21,8 @@ import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,8 +57,9 @@ final class WaitingLine {
      * A position in the line.
      *
      * @param createdAt the revision that determines the order
+     * @param joinedAt the revision at which this call has written the key. Calls with the same lease share a key
      */
-    record Place(Bytes prefix, Bytes key, long lease, long createdAt) {}
+    record Place(Bytes prefix, Bytes key, long lease, long createdAt, long joinedAt) {}
 
     /** Returns the common prefix of the keys. */
     static Bytes prefix(Bytes name) {
@@ -81,19 +84,39 @@ final class WaitingLine {
     CompletableFuture<Place> join(Bytes prefix, long lease, Bytes value, UnaryCall<?> call) {
         Bytes key = append(prefix, Long.toHexString(lease));
         KvRequest put = new PutRequest(key, value, lease, false, false, false);
-        TxnRequest request =
-                new TxnRequest(List.of(createdAt(key, 0)), List.of(put), List.of(RangeRequest.of(key, Bytes.EMPTY)));
-        return commands.propose(request, call.caller(), call.eventLoop()).thenCompose(response -> {
+        // The write prevents an earlier call from abandoning the place.
+        TxnRequest request = new TxnRequest(
+                List.of(createdAt(key, 0)), List.of(put), List.of(put, RangeRequest.of(key, Bytes.EMPTY)));
+        return commands.propose(request, call.caller(), call.eventLoop()).thenApply(response -> {
             KvResponse.Txn txn = (KvResponse.Txn) response;
-            if (txn.succeeded()) {
-                return CompletableFuture.completedFuture(new Place(prefix, key, lease, txn.revision()));
-            }
-            KeyValue present = ((KvResponse.Range) txn.responses().get(0)).kvs().get(0);
-            Place place = new Place(prefix, key, lease, present.createRevision());
-            return present.value().equals(value)
-                    ? CompletableFuture.completedFuture(place)
-                    : replace(place, value, call).thenApply(replaced -> place);
+            long createdAt = txn.succeeded()
+                    ? txn.revision()
+                    : ((KvResponse.Range) txn.responses().get(1)).kvs().get(0).createRevision();
+            return new Place(prefix, key, lease, createdAt, txn.revision());
         });
+    }
+
+    /**
+     * Removes the place of a call that has failed, unless another call with the same lease may hold the lock. The
+     * command is harmless at any later time.
+     */
+    CompletableFuture<?> abandon(Place place, ScheduledExecutorService timer) {
+        KvRequest delete = new DeleteRangeRequest(place.key(), Bytes.EMPTY, false);
+        if (place.joinedAt() != place.createdAt()) {
+            // An earlier call may have succeeded if no key of the line is older.
+            Compare isFirst = new Compare(
+                    Compare.Result.GREATER,
+                    Compare.Target.CREATE,
+                    place.prefix(),
+                    endOf(place.prefix()),
+                    place.createdAt() - 1,
+                    Bytes.EMPTY);
+            delete = new TxnRequest(List.of(isFirst), List.of(), List.of(delete));
+        }
+        Compare isLatestCall = new Compare(
+                Compare.Result.EQUAL, Compare.Target.MOD, place.key(), Bytes.EMPTY, place.joinedAt(), Bytes.EMPTY);
+        return commands.propose(
+                new TxnRequest(List.of(isLatestCall), List.of(delete), List.of()), Caller.SERVER, timer);
     }
 
     /** Changes the value of a place. The result is false if the client has left the place or its lease has ended. */
@@ -183,12 +206,17 @@ final class WaitingLine {
             }
             try {
                 long revision = store.revision();
+                // In the other order, both keys could be deleted between the reads.
+                KeyValue before = one(place.prefix(), SortOrder.DESCEND, place.createdAt() - 1, unused -> {});
                 KeyValue own = one(place.key());
                 if (own == null || own.createRevision() != place.createdAt()) {
-                    first.completeExceptionally(new KvException(KvError.LEASE_NOT_FOUND));
+                    first.completeExceptionally(
+                            store.leases().find(place.lease()) == null
+                                    ? new KvException(KvError.LEASE_NOT_FOUND)
+                                    : new ServerException(ServerError.LEFT_THE_LINE));
                     return;
                 }
-                KeyValue before = one(place.prefix(), SortOrder.DESCEND, place.createdAt() - 1, unused -> {});
+
                 if (before == null) {
                     first.complete(null);
                     return;

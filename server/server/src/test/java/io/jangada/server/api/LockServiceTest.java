@@ -22,6 +22,7 @@ import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
+import io.jangada.server.net.ServerError;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -79,9 +80,21 @@ class LockServiceTest {
     @Test
     void theOwnerGetsTheSameLockAgain() throws Exception {
         assertThat(lock(10).get().getKey()).isEqualTo(lock(10).get().getKey());
-        assertThat(change()).isEqualTo("PUT job/a");
         unlock(lock(10).get().getKey());
-        assertThat(change()).isEqualTo("DELETE job/a");
+        assertThat(lock(11).get().getKey().toStringUtf8()).isEqualTo("job/b");
+    }
+
+    @Test
+    void aCanceledRepetitionLeavesTheLine() throws Exception {
+        lock(10).get();
+        change();
+        ListenableFuture<LockResponse> first = lock(11);
+        change();
+        ListenableFuture<LockResponse> repeated = lock(11);
+        change();
+        repeated.cancel(true);
+        assertThat(change()).isEqualTo("DELETE job/b");
+        assertError(first, "UNAVAILABLE " + ServerError.LEFT_THE_LINE.text());
     }
 
     @Test
