@@ -120,7 +120,8 @@ final class KvService extends KVGrpc.KVImplBase {
                 read(
                         call,
                         range.serializable(),
-                        () -> reads.sendRange(call, query, Framing.ONE_MESSAGE, () -> openScan(call, range), headers));
+                        () -> reads.sendRange(
+                                call, query, Framing.ONE_MESSAGE, range, part -> openScan(call, part), headers));
             } else {
                 read(call, range.serializable(), () -> reads.send(call, query));
             }
@@ -148,7 +149,8 @@ final class KvService extends KVGrpc.KVImplBase {
             read(
                     call,
                     range.serializable(),
-                    () -> reads.sendRange(call, query, Framing.MESSAGE_PER_PART, () -> openScan(call, range), headers));
+                    () -> reads.sendRange(
+                            call, query, Framing.MESSAGE_PER_PART, range, part -> openScan(call, part), headers));
         });
     }
 

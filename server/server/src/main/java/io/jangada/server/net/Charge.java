@@ -20,6 +20,10 @@ public final class Charge implements AutoCloseable {
     private long movedBytes;
 
     private final AtomicLong secondsLeft = new AtomicLong();
+
+    /** The time that each progress of the client sets again; 0 if the limit is fixed. */
+    private volatile long stallSeconds;
+
     private volatile Limit timeLimit = Limit.REQUEST_TIME;
     private int age;
     private boolean revoked;
@@ -126,6 +130,9 @@ public final class Charge implements AutoCloseable {
 
     /** Records that the client has sent or read bytes. Progress is an eighth of all, so a trickle keeps no memory. */
     public void moved(long bytes) {
+        if (stallSeconds > 0) {
+            secondsLeft.set(stallSeconds);
+        }
         synchronized (budget) {
             movedBytes += bytes;
             if (movedBytes >= (holdings.of(Use.REQUESTS) + unsentBytes) / 8) {
@@ -232,13 +239,20 @@ public final class Charge implements AutoCloseable {
     /** Revokes the call if it is still open after this time, or up to a second earlier. Replaces an earlier limit. */
     public void limitTime(Limit limit, long seconds) {
         timeLimit = limit;
+        stallSeconds = 0;
         secondsLeft.set(seconds);
+    }
+
+    /** Revokes the call if its client reads nothing for this time. Replaces an earlier limit. */
+    public void limitStall(long seconds) {
+        limitTime(Limit.RESPONSE_TIME, seconds);
+        stallSeconds = seconds;
     }
 
     /** Starts the usual time for a response, unless the call has a time limit. */
     void limitResponseTime() {
         if (secondsLeft.get() <= 0) {
-            limitTime(Limit.RESPONSE_TIME, Limit.RESPONSE_TIME.value());
+            limitStall(Limit.RESPONSE_TIME.value());
         }
     }
 

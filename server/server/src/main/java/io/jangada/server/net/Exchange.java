@@ -46,11 +46,8 @@ public abstract class Exchange {
     }
 
     private void revoked(Limit limit) {
-        if (limit == Limit.RESPONSE_TIME) {
-            Input.closeNow(channel());
-        } else {
-            revoke(limit == Limit.REQUEST_TIME ? ServerError.TIMED_OUT : ServerError.TOO_MANY_REQUESTS);
-        }
+        boolean late = limit == Limit.REQUEST_TIME || limit == Limit.RESPONSE_TIME;
+        revoke(late ? ServerError.TIMED_OUT : ServerError.TOO_MANY_REQUESTS);
     }
 
     /** Receives the content of a request and the events of its exchange. */

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
-import com.linecorp.armeria.common.ClosedSessionException;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
@@ -181,12 +180,12 @@ class MemoryLimitsTest {
     }
 
     @Test
-    void aClientThatDoesNotReadItsResponseIsDisconnected() throws InterruptedException {
+    void aClientThatDoesNotReadItsResponseLosesItsCall() throws InterruptedException {
         checkUnread(SORTED, 10 * MIB);
     }
 
     @Test
-    void aClientThatDoesNotReadARangeInKeyOrderIsDisconnected() throws InterruptedException {
+    void aClientThatDoesNotReadARangeInKeyOrderLosesItsCall() throws InterruptedException {
         checkUnread(EVERYTHING, 3 * MIB);
     }
 
@@ -201,7 +200,7 @@ class MemoryLimitsTest {
         assertThat(untaken.headers().join().get("grpc-status")).isNull();
         assertThat(port.memory().usedBytes(Use.WORK)).isGreaterThanOrEqualTo(memoryBytes);
         assertAllMemoryFree();
-        assertThatThrownBy(() -> untaken.body().collect().join()).hasRootCauseInstanceOf(ClosedSessionException.class);
+        assertThatThrownBy(() -> untaken.body().collect().join()).hasMessageContaining("RST_STREAM");
         // The store can be closed only if no read uses it.
         CompletableFuture.runAsync(port.store()::close)
                 .orTimeout(60, TimeUnit.SECONDS)

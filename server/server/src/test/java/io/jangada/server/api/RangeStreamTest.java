@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.etcd.rpc.CompactionRequest;
@@ -16,9 +17,11 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.RangeStreamResponse;
 import io.jangada.kv.model.Permission;
+import io.jangada.server.net.BudgetTime;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientBudget.Use;
+import io.jangada.server.net.Limit;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -28,6 +31,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests RangeStream on a server whose budget is smaller than the ranges. */
@@ -92,6 +96,56 @@ class RangeStreamTest {
         assertThat(rest.getCount()).isEqualTo(KEYS);
         assertThat(rest.getHeader().getRevision()).isEqualTo(KEYS + 1);
         MemoryLimitsTest.awaitFree(port.memory());
+    }
+
+    @Test
+    void theLastMessageOfAPageHasPairs() {
+        fill();
+        kv.rangeStream(ALL.toBuilder().setLimit(50).build())
+                .forEachRemaining(part ->
+                        assertThat(part.getRangeResponse().getKvsCount()).isPositive());
+    }
+
+    @Test
+    void aSteadyReaderKeepsItsStreamAndAStalledOneLosesOnlyThat() throws InterruptedException {
+        fill();
+
+        List<RangeStreamResponse> parts = new ArrayList<>();
+        kv.rangeStream(ALL).forEachRemaining(part -> {
+            parts.add(part);
+            BudgetTime.pass(port.memory(), 3);
+        });
+        assertThat(merged(parts.iterator()).getKvsCount()).isEqualTo(KEYS);
+
+        Iterator<RangeStreamResponse> stalled = kv.rangeStream(ALL);
+        stalled.next();
+        ManyResponsesTest.await("the end of the stream", () -> {
+            BudgetTime.pass(port.memory(), 100);
+            return port.memory().refusals(Limit.RESPONSE_TIME) > 0;
+        });
+        assertThatThrownBy(() -> merged(stalled)).hasMessageContaining("RST_STREAM");
+        assertThat(channel.getState(false)).isEqualTo(ConnectivityState.READY);
+    }
+
+    @Test
+    @Tag("slow")
+    void aStalledReaderDelaysNoCompactionAndContinuesIfItsRevisionExists() {
+        fill();
+        RangeRequest page = ALL.toBuilder().setLimit(90).build();
+        RangeResponse whole = merged(kv.rangeStream(page));
+        Iterator<RangeStreamResponse> old =
+                kv.rangeStream(ALL.toBuilder().setRevision(KEYS).build());
+        Iterator<RangeStreamResponse> current = kv.rangeStream(page);
+        assertThat(old.hasNext() && current.hasNext()).isTrue();
+        kv.put(PutRequest.newBuilder().setKey(bytes("a/77")).build());
+        kv.withDeadlineAfter(60, TimeUnit.SECONDS)
+                .compact(CompactionRequest.newBuilder()
+                        .setRevision(KEYS + 1)
+                        .setPhysical(true)
+                        .build());
+        assertThat(merged(current).equals(whole)).isTrue();
+        assertThatThrownBy(() -> merged(old)).hasMessageContaining("has been compacted");
+        closeStore();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.jangada.server.api.call;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
+import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.server.api.call.StreamedRange.Framing;
 import io.jangada.server.api.message.EtcdHeaders;
@@ -87,13 +88,13 @@ public final class StoreReads {
             UnaryCall<T> call,
             Function<LongConsumer, T> query,
             Framing framing,
-            Supplier<RangeScan> open,
+            RangeRequest request,
+            Function<RangeRequest, RangeScan> open,
             EtcdHeaders headers) {
         Consumer<Read> whole = reply(call, query);
         Consumer<Read> inParts = read -> {
-            RangeScan scan = open.get();
-            StreamedRange range =
-                    StreamedRange.measure(framing, scan, headers.at(scan.revision()), threads.parts(), call::isOpen);
+            StreamedRange range = StreamedRange.measure(
+                    framing, new ResumableScan(request, open), headers, threads.parts(), call::isOpen);
             try {
                 read.need(range.memoryBytes());
                 read.releaseExcess();

@@ -4,10 +4,10 @@ import com.google.protobuf.CodedOutputStream;
 import io.grpc.Status;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.RangeStreamResponse;
-import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.kv.model.KeyValue;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RangeScan;
+import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.api.message.ResponseEncoder;
 import io.jangada.server.net.ExplainedException;
@@ -15,9 +15,12 @@ import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import io.jangada.server.rpc.IncomingCall;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A response to a range request that is encoded while it is sent. The range is first measured in the index, because a
@@ -32,6 +35,9 @@ public final class StreamedRange {
     private static final long MAX_MESSAGE_BYTES = Integer.MAX_VALUE;
     private static final int PART_BYTES = 128 << 10;
 
+    /** A client that reads nothing for this time stops delaying compactions. */
+    private static final long STALL_SECONDS = 10;
+
     /** How the parts reach the client. */
     public enum Framing {
         /** As one {@link RangeResponse}. */
@@ -42,13 +48,15 @@ public final class StreamedRange {
     }
 
     private final Framing framing;
-    private final RangeScan scan;
+    private final ResumableScan scan;
     private final Executor reads;
     /** The fields that follow the pairs. */
     private final RangeResponse last;
 
     private final long bytes;
     private final long largestPair;
+    private long pairsLeft;
+    private @Nullable Future<?> stall;
     /** True while another thread reads the next part. */
     private boolean reading;
 
@@ -57,14 +65,14 @@ public final class StreamedRange {
     /** This response and a read in progress. The last one closes the scan: the event loop may have stopped by then. */
     private final AtomicInteger scanUsers = new AtomicInteger(1);
 
-    private StreamedRange(
-            Framing framing, RangeScan scan, Executor reads, RangeResponse last, long bytes, long largestPair) {
+    private StreamedRange(Framing framing, ResumableScan scan, Executor reads, RangeResponse last, Size size) {
         this.framing = framing;
         this.scan = scan;
         this.reads = reads;
         this.last = last;
-        this.bytes = bytes;
-        this.largestPair = largestPair;
+        this.bytes = size.bytes + last.getSerializedSize();
+        this.largestPair = size.largestPair;
+        this.pairsLeft = size.pairs;
     }
 
     /**
@@ -74,7 +82,8 @@ public final class StreamedRange {
      * @param wanted returns whether the client still waits for the response
      */
     static StreamedRange measure(
-            Framing framing, RangeScan scan, ResponseHeader header, Executor reads, BooleanSupplier wanted) {
+            Framing framing, ResumableScan pairs, EtcdHeaders headers, Executor reads, BooleanSupplier wanted) {
+        RangeScan scan = pairs.current();
         try {
             Size size = new Size();
             while (scan.skip(size::add)) {
@@ -89,13 +98,12 @@ public final class StreamedRange {
             }
             KvResponse.Range summary = scan.summary();
             RangeResponse last = RangeResponse.newBuilder()
-                    .setHeader(header)
+                    .setHeader(headers.at(scan.revision()))
                     .setMore(summary.more())
                     .setCount(summary.count())
                     .build();
             scan.restart();
-            long bytes = size.bytes + last.getSerializedSize();
-            return new StreamedRange(framing, scan, reads, last, bytes, size.largestPair);
+            return new StreamedRange(framing, pairs, reads, last, size);
         } catch (Throwable e) {
             scan.close();
             throw e;
@@ -106,10 +114,12 @@ public final class StreamedRange {
     private static final class Size {
         private long bytes;
         private long largestPair;
+        private long pairs;
 
         void add(KeyValue withoutValue, int valueBytes) {
             int pair = ResponseEncoder.pairBytes(withoutValue, valueBytes);
             bytes += pair;
+            pairs++;
             largestPair = Math.max(largestPair, pair);
         }
     }
@@ -135,9 +145,14 @@ public final class StreamedRange {
 
     /** Reads the next part on another thread if the client has received the previous ones. */
     private void readNext(IncomingCall call) {
-        if (reading || closed || !call.isWritable()) {
+        if (reading || closed) {
             return;
         }
+        if (!call.isWritable()) {
+            stall = stall != null ? stall : call.eventLoop().schedule(scan::release, STALL_SECONDS, TimeUnit.SECONDS);
+            return;
+        }
+        endStall();
         reading = true;
         scanUsers.incrementAndGet();
         try {
@@ -145,6 +160,13 @@ public final class StreamedRange {
         } catch (RejectedExecutionException e) {
             releaseScan();
             end(call, ServerError.STOPPED.status());
+        }
+    }
+
+    private void endStall() {
+        if (stall != null) {
+            stall.cancel(false);
+            stall = null;
         }
     }
 
@@ -188,20 +210,16 @@ public final class StreamedRange {
         }
     }
 
-    /** Returns the next pairs. Only the last part has the other fields. */
+    /** Returns the next pairs. Only the last part has the other fields. Kubernetes needs pairs in it too. */
     private RangeResponse read() {
         RangeResponse.Builder part = RangeResponse.newBuilder();
         int size = 0;
-        while (size < PART_BYTES) {
-            KeyValue kv = scan.next();
-            if (kv == null) {
-                return part.mergeFrom(last).build();
-            }
-            var pair = ResponseEncoder.keyValue(kv);
+        for (; size < PART_BYTES && pairsLeft > 0; pairsLeft--) {
+            var pair = ResponseEncoder.keyValue(scan.next());
             part.addKvs(pair);
             size += CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, pair);
         }
-        return part.build();
+        return (pairsLeft == 0 ? part.mergeFrom(last) : part).build();
     }
 
     private void end(IncomingCall call, Status status) {
@@ -213,13 +231,14 @@ public final class StreamedRange {
     void close() {
         if (!closed) {
             closed = true;
+            endStall();
             releaseScan();
         }
     }
 
     private void releaseScan() {
         if (scanUsers.decrementAndGet() == 0) {
-            scan.close();
+            scan.release();
         }
     }
 }

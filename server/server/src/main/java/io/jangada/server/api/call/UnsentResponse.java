@@ -3,10 +3,10 @@ package io.jangada.server.api.call;
 import io.jangada.server.net.Limit;
 import io.jangada.server.rpc.IncomingCall;
 
-/** Closes the connection of a client that is too slow for a large response, which can hold a state of the store. */
+/** Ends the call of a client that does not read a large response, which holds memory. */
 final class UnsentResponse {
-    /** A client without a deadline gets one more second for this many bytes. */
-    private static final long LEAST_BYTES_PER_SECOND = 1 << 20;
+    /** A client without a deadline may pause one more second for this many bytes, which its buffers can hold. */
+    private static final long BYTES_PER_SECOND = 1 << 20;
 
     /** The additional time after the client's deadline. The client should have canceled the call by then. */
     private static final long MARGIN_SECONDS = 3;
@@ -22,9 +22,10 @@ final class UnsentResponse {
             return;
         }
         long clientMillis = call.timeoutMillis();
-        long seconds = clientMillis > 0
-                ? clientMillis / 1_000 + MARGIN_SECONDS
-                : Limit.RESPONSE_TIME.value() + answerBytes / LEAST_BYTES_PER_SECOND;
-        call.charge().limitTime(Limit.RESPONSE_TIME, seconds);
+        if (clientMillis > 0) {
+            call.charge().limitTime(Limit.RESPONSE_TIME, clientMillis / 1_000 + MARGIN_SECONDS);
+        } else {
+            call.charge().limitStall(Limit.RESPONSE_TIME.value() + answerBytes / BYTES_PER_SECOND);
+        }
     }
 }
