@@ -18,6 +18,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.cluster.RemovalWatch;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ClientListeners;
@@ -327,12 +328,16 @@ public final class JangadaServer implements AutoCloseable {
                 node,
                 store,
                 clusterView,
-                watch,
+                new Rebuild(node, requests, config.timing(), data.neededIndex(), data::saveNeededIndex),
                 DamageWatch.begin(node, store),
                 requests,
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
-                new AccessControl(store, tokens(), config.security().clients().identifiesUsers()),
+                new AccessControl(
+                        store,
+                        tokens(),
+                        config.security().clients().identifiesUsers(),
+                        config.security().strictAuth()),
                 config.limits(),
                 budget,
                 config.timing(),

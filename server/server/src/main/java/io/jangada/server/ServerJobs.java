@@ -51,7 +51,8 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
         LeaseExpiry.begin(backend, timers.get());
         new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), config.history()).begin();
         new TokenUpkeep(backend.access().tokens(), requests, timers.get()).begin();
-        requests.readBarrier(requests.deadlineAfter(Duration.ofDays(365)), timers.get())
+        backend.rebuild()
+                .begin(timers.get())
                 // A new cluster needs a moment for leases. One with a member of release 0.1.0 serves without them.
                 .thenCompose(current -> new Polling(requests.clock(), timers.get())
                         .until(() -> features.isAvailable(ClusterFeature.LEASES), LEASES_TIMEOUT))

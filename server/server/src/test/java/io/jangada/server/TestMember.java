@@ -19,6 +19,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.TokenSettings;
@@ -45,17 +46,18 @@ public final class TestMember implements AutoCloseable {
         LeaderWatch watch = new LeaderWatch(node);
         Duration second = Duration.ofSeconds(1);
         ClientBudget budget = ClientBudget.ofThisMachine();
+        ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 100, Clock.SYSTEM);
         backend = new Backend(
                 node,
                 store,
                 new ClusterView(
                         new ClusterId(5), members[0], () -> node.status().raft().membership()),
-                watch,
+                new Rebuild(node, requests, Timing.DEFAULT, 0, index -> {}),
                 new DamageWatch(),
-                new ClusterRequests<>(node, watch, 100, Clock.SYSTEM),
+                requests,
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 new ReadPool(1, 1),
-                new AccessControl(store, Tokens.of(TokenSettings.simple(second), budget), true),
+                new AccessControl(store, Tokens.of(TokenSettings.simple(second), budget), true, false),
                 new ServerLimits(
                         second,
                         second,
@@ -71,6 +73,7 @@ public final class TestMember implements AutoCloseable {
                 Instant.EPOCH,
                 2,
                 null);
+        backend.rebuild().caughtUp(0);
     }
 
     /** Sets the voters of the cluster; its identity is 0 if there may be older members. */

@@ -94,7 +94,7 @@ public final class PhysicalCompaction {
         CompletableFuture<Boolean> request = new CompletableFuture<>();
         synchronized (this) {
             if (failure != null || stopped) {
-                return CompletableFuture.failedFuture(failure == null ? closed() : failure);
+                return CompletableFuture.failedFuture(failure == null ? new StoppedException() : failure);
             }
             reclaimRequests.add(request);
         }
@@ -135,7 +135,7 @@ public final class PhysicalCompaction {
             return CompletableFuture.failedFuture(failure);
         }
         if (stopped) {
-            return CompletableFuture.failedFuture(closed());
+            return CompletableFuture.failedFuture(new StoppedException());
         }
         return waiting.computeIfAbsent(revision, r -> new CompletableFuture<>()).copy();
     }
@@ -163,16 +163,20 @@ public final class PhysicalCompaction {
                 }
             }
         }
-        failAll(closed());
+        failAll(new StoppedException());
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static IllegalStateException closed() {
-        return new IllegalStateException(
-                "the compaction did not finish, because the key-value store was closed or its state was replaced by a"
-                        + " snapshot. Repeat the request");
+    /** Ends the wait for a compaction whose state was closed or replaced. */
+    public static final class StoppedException extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        StoppedException() {
+            super("the compaction did not finish, because the key-value store was closed or its"
+                    + " state was replaced by a" + " snapshot. Repeat the request");
+        }
     }
 
     private void run() {

@@ -52,7 +52,9 @@ final class AlarmCalls {
         }
         Alarm.Type type = Alarm.Type.valueOf(request.getAlarm().name());
         Alarm alarm = new Alarm(request.getMemberID(), type, "");
-        return commands.propose(new AlarmChangeRequest(true, alarm), call)
+        // The store accepts this command without a user, so this member must know whether it needs one.
+        return commands.readBarrier(call)
+                .thenCompose(index -> commands.propose(new AlarmChangeRequest(true, alarm), call))
                 .thenApply(raised -> () -> List.of(encoded(alarm)));
     }
 

@@ -14,6 +14,7 @@ import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.OpenStreams;
+import io.jangada.server.api.call.Refusals;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.auth.Caller;
@@ -23,10 +24,12 @@ import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import io.jangada.server.rpc.CallRules;
 import io.jangada.server.rpc.GrpcServices;
+import io.jangada.server.rpc.IncomingCall;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,11 +89,14 @@ public final class ApiServices implements GrpcServices.Source {
                 new CallCounts(() -> backend.access().nameOf(Caller.current())));
     }
 
-    private static void requireUser(Backend backend, String method) {
+    private static CompletableFuture<?> requireUser(Backend backend, String method) {
         if (method.equals("etcdserverpb.Auth/Authenticate")) {
             throw new ServerException(ServerError.CREDENTIALS_TOO_LONG);
         }
-        backend.access().requireUser(Caller.current());
+        Caller caller = Caller.current();
+        Runnable check = () -> backend.access().requireUser(caller);
+        CompletableFuture<?> current = Refusals.confirmIfRefused(backend, IncomingCall.current(), check);
+        return current == null ? CompletableFuture.completedFuture(null) : current.thenRun(check);
     }
 
     @Override

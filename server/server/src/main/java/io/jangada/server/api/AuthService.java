@@ -133,7 +133,9 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> observer) {
         read("auth status", observer, (state, caller) -> {
-            access.requireRoot(caller);
+            if (!access.isStrict()) {
+                access.requireRoot(caller);
+            }
             return AuthStatusResponse.newBuilder()
                     .setHeader(header())
                     .setEnabled(state.isEnabled())

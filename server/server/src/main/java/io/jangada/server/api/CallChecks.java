@@ -1,49 +1,56 @@
 package io.jangada.server.api;
 
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.jangada.etcd.admin.StateRequest;
+import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.auth.CallAccess;
-import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.rpc.IncomingCall;
+import org.jspecify.annotations.Nullable;
 
-/** The checks that each call passes before its service: credentials, metadata, alarms and the rules for learners. */
+/** The checks that each call passes before its service: metadata, the rules for learners, credentials and alarms. */
 final class CallChecks implements ServerInterceptor {
+    private final Backend backend;
     private final CallAccess access;
     private final RequestMetadata metadata;
     private final AlarmRules alarms;
-    private final ClusterView clusterView;
 
     CallChecks(Backend backend) {
+        this.backend = backend;
         this.access = new CallAccess(backend.access());
         this.metadata = new RequestMetadata(backend.watch());
         this.alarms = new AlarmRules(backend.alarms());
-        this.clusterView = backend.clusterView();
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-        Status error = access.errorFor(call.getMethodDescriptor().getFullMethodName(), service);
-        if (error == null) {
-            error = metadata.errorFor(IncomingCall.current());
-        }
+        Status error = metadata.errorFor(IncomingCall.current());
         if (error != null) {
             call.close(error, new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        // Installers use a new voter as soon as it is healthy, which can be a moment before its promotion.
-        ServerError ofLearner = clusterView.staysLearner()
-                ? LearnerRules.errorFor(IncomingCall.current(), call.getMethodDescriptor())
-                : null;
-        return new MessageCheck<>(next.startCall(call, headers), call, message -> {
-            ServerError alarm = alarms.errorFor(message, service);
-            return alarm == null && ofLearner != null && !LearnerRules.isAllowed(message) ? ofLearner : alarm;
-        });
+        return new CheckedCall<>(call, next, this, backend).begin();
+    }
+
+    /** Returns whether this request gets an answer while the store is being rebuilt. It shows the progress. */
+    boolean needsNoStore(Object request) {
+        return (request instanceof StatusRequest || request instanceof StateRequest)
+                && !backend.access().isStrict();
+    }
+
+    /** Returns why the state of the store rejects a message of the current call, or null if it is allowed. */
+    @Nullable
+    Status errorFor(MethodDescriptor<?, ?> method, Object message) {
+        String service = String.valueOf(method.getServiceName());
+        Status denied = access.errorFor(method.getFullMethodName(), service);
+        ServerError alarm = alarms.errorFor(message, service);
+        return denied != null || alarm == null ? denied : alarm.status();
     }
 }

@@ -13,21 +13,24 @@ import io.jangada.server.api.call.OpenStreams;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.LeaderWatch;
+import io.jangada.server.cluster.Rebuild;
 
 /**
  * The standard health service of gRPC. As in etcd, the only service name is the empty one, for the whole server. Its
- * status is {@code SERVING} while this member runs, knows a leader, has a vote and has found no damage.
+ * status is {@code SERVING} while this member runs, has caught up, knows a leader, has a vote and has found no damage.
  */
 final class HealthService extends HealthGrpc.HealthImplBase {
     private final LeaderWatch leader;
     private final ClusterView clusterView;
     private final DamageWatch damage;
+    private final Rebuild rebuild;
     private final OpenStreams streams;
 
     HealthService(Backend backend, OpenStreams streams) {
         this.leader = backend.watch();
         this.clusterView = backend.clusterView();
         this.damage = backend.damage();
+        this.rebuild = backend.rebuild();
         this.streams = streams;
     }
 
@@ -55,6 +58,7 @@ final class HealthService extends HealthGrpc.HealthImplBase {
             return ServingStatus.SERVICE_UNKNOWN;
         }
         return leader.leaderKnown()
+                        && rebuild.mayAnswer()
                         && !clusterView.isLearner()
                         && damage.found().isEmpty()
                 ? ServingStatus.SERVING

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * the remaining times.
  */
 final class LeaseService extends LeaseGrpc.LeaseImplBase {
+    private final Backend backend;
     private final KeyValueStore store;
     private final AccessControl access;
     private final EtcdHeaders headers;
@@ -50,6 +51,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final OpenStreams streams;
 
     LeaseService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits, OpenStreams streams) {
+        this.backend = backend;
         this.store = backend.store();
         this.access = backend.access();
         this.headers = headers;
@@ -115,6 +117,9 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
         UnaryCall<LeaseLeasesResponse> call = UnaryCall.begin("lease list", observer, limits);
         read(call, meter -> {
+            if (access.isStrict()) {
+                access.requireRoot(call.caller());
+            }
             LeaseLeasesResponse.Builder response =
                     LeaseLeasesResponse.newBuilder().setHeader(headers.at(store.revision()));
             for (long id : store.leases().ids()) {
@@ -151,13 +156,14 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         private int pending;
 
         KeepAliveStream(StreamObserver<LeaseKeepAliveResponse> observer) {
-            super(observer, streams);
+            super(observer, streams, backend);
         }
 
         @Override
         public void handle(LeaseKeepAliveRequest request) {
             long id = request.getID();
-            CompletableFuture<Renewal> renewing = renewIfPermitted(id);
+            checkAccess(request);
+            CompletableFuture<Renewal> renewing = commands.renew(id, eventLoop());
             pending++;
             charge().addUntil(renewing, RENEWAL_BYTES);
             renewing.whenComplete((renewal, failure) -> inOrder(() -> {
@@ -176,12 +182,12 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
 
         /** As in etcd, each renewal needs the permission to write all keys of the lease. */
-        private CompletableFuture<Renewal> renewIfPermitted(long id) {
+        @Override
+        public void checkAccess(LeaseKeepAliveRequest request) {
             if (permission == null) {
                 permission = new StandingPermission(access, caller, null);
             }
-            store.requireWritableLease(id, permission.access());
-            return commands.renew(id, eventLoop());
+            store.requireWritableLease(request.getID(), permission.access());
         }
 
         @Override

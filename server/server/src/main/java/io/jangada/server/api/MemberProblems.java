@@ -4,6 +4,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.core.model.DiskStall;
 import io.jangada.kv.model.Alarm;
 import io.jangada.server.cluster.DamageWatch;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.net.ServerError;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +15,12 @@ final class MemberProblems {
 
     private MemberProblems() {}
 
-    static List<String> of(NodeStatus status, List<Alarm> alarms, DamageWatch damage) {
+    static List<String> of(NodeStatus status, List<Alarm> alarms, DamageWatch damage, Rebuild rebuild) {
         List<String> problems = new ArrayList<>();
         if (status.raft().leader().isNone()) {
             problems.add(ServerError.NO_LEADER.text());
+        } else if (!rebuild.mayAnswer()) {
+            problems.add(ServerError.REBUILDING.text());
         }
         alarms.forEach(alarm -> problems.add(textOf(alarm)));
         damage.found().ifPresent(problems::add);

@@ -87,9 +87,16 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private @Nullable Future<?> progressReports;
 
     WatchStream(WatchService service, StreamObserver<WatchResponse> observer, OpenStreams streams) {
-        super(observer, streams);
+        super(observer, streams, service.backend());
         this.service = service;
         this.lostRevisions = new LostRevisionCheck(service.backend(), eventLoop(), this::endAfterRestore);
+    }
+
+    @Override
+    public void checkAccess(WatchRequest request) {
+        if (request.hasCreateRequest()) {
+            service.permissionFor(request.getCreateRequest(), caller);
+        }
     }
 
     @Override

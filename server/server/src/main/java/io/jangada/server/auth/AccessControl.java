@@ -24,12 +24,19 @@ public final class AccessControl {
     private final KeyValueStore store;
     private final Tokens tokens;
     private final boolean certificates;
+    private final boolean strict;
 
     /** @param certificates whether the common name of a client certificate is the name of a user */
-    public AccessControl(KeyValueStore store, Tokens tokens, boolean certificates) {
+    public AccessControl(KeyValueStore store, Tokens tokens, boolean certificates, boolean strict) {
         this.store = store;
         this.tokens = tokens;
         this.certificates = certificates;
+        this.strict = strict;
+    }
+
+    /** Returns the setting {@code strict-auth}. */
+    public boolean isStrict() {
+        return strict;
     }
 
     public Tokens tokens() {

@@ -15,19 +15,18 @@ public final class CallAccess {
     private static final Set<String> CHECKED_BY_SERVICE = Set.of(
             "etcdserverpb.KV", "etcdserverpb.Watch", "etcdserverpb.Auth", "v3lockpb.Lock", "v3electionpb.Election");
 
-    private static final Set<String> FOR_EVERYONE =
-            Set.of("etcdserverpb.Cluster/MemberList", "etcdserverpb.Maintenance/Status", "jangada.admin.Admin/State");
+    /** These methods need a user only with {@code strict-auth}. */
+    private static final Set<String> OF_CLUSTER_STATE = Set.of(
+            "etcdserverpb.Cluster/MemberList",
+            "etcdserverpb.Maintenance/Status",
+            "etcdserverpb.Maintenance/Alarm",
+            "jangada.admin.Admin/State");
 
     private static final Set<String> CHECKED_BY_METHOD = Set.of(
-            "etcdserverpb.Maintenance/Alarm",
             "etcdserverpb.Lease/LeaseGrant",
+            "etcdserverpb.Lease/LeaseKeepAlive",
             "etcdserverpb.Lease/LeaseRevoke",
             "jangada.admin.Admin/Usage");
-
-    private static final Set<String> FOR_ALL_USERS = Set.of(
-            "etcdserverpb.Lease/LeaseKeepAlive",
-            "etcdserverpb.Lease/LeaseTimeToLive",
-            "etcdserverpb.Lease/LeaseLeases");
 
     private final AccessControl access;
 
@@ -39,11 +38,13 @@ public final class CallAccess {
     public @Nullable Status errorFor(String method, String service) {
         if (CHECKED_BY_SERVICE.contains(service)
                 || CHECKED_BY_METHOD.contains(method)
-                || FOR_EVERYONE.contains(method)) {
+                || (OF_CLUSTER_STATE.contains(method) && !access.isStrict())) {
             return null;
         }
         try {
-            if (FOR_ALL_USERS.contains(method)) {
+            if (OF_CLUSTER_STATE.contains(method)
+                    || method.equals("etcdserverpb.Lease/LeaseTimeToLive")
+                    || (method.equals("etcdserverpb.Lease/LeaseLeases") && !access.isStrict())) {
                 access.requireUser(Caller.current());
             } else {
                 access.requireRoot(Caller.current());

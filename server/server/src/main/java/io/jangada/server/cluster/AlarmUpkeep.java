@@ -1,6 +1,7 @@
 package io.jangada.server.cluster;
 
 import io.jangada.api.RaftNode;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
@@ -11,6 +12,7 @@ import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.mvcc.IndexMemory;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -112,8 +114,10 @@ public final class AlarmUpkeep {
     }
 
     private void checkMembers() {
-        Membership members = clusterView.currentMembership();
-        if (node.status().raft().leads()) {
+        RaftStatus raft = node.status().raft();
+        Membership members = raft.currentMembership();
+        // The next leader can discard a removal that is not committed, and still get this command.
+        if (raft.leads() && raft.membership().index() <= raft.commitIndex()) {
             store.alarms().stream()
                     .filter(AlarmUpkeep::isOfServer)
                     .filter(alarm -> !members.isMember(new NodeId(alarm.member())))
@@ -166,15 +170,20 @@ public final class AlarmUpkeep {
             return;
         }
         byte[] command = KvCommands.encode(new AlarmChangeRequest(raise, alarm));
-        requests.propose(command, requests.deadlineAfter(LIMIT), timer).thenAccept(response -> {
-            if (response instanceof KvResponse.AlarmChange change && change.changed()) {
-                String name = clusterView.nameOf(new NodeId(alarm.member()));
-                if (raise) {
-                    LOG.warn("alarm {} of {}: {}", alarm.type(), name, alarm.detail());
-                } else {
-                    LOG.info("alarm {} of {} has ended", alarm.type(), name);
-                }
-            }
-        });
+        // A member that lags must not disarm an alarm that a client has raised meanwhile.
+        requests.readBarrier(requests.deadlineAfter(LIMIT), timer)
+                .thenCompose(index -> raise || store.alarms().contains(alarm)
+                        ? requests.propose(command, requests.deadlineAfter(LIMIT), timer)
+                        : CompletableFuture.completedFuture(null))
+                .thenAccept(response -> {
+                    if (response instanceof KvResponse.AlarmChange change && change.changed()) {
+                        String name = clusterView.nameOf(new NodeId(alarm.member()));
+                        if (raise) {
+                            LOG.warn("alarm {} of {}: {}", alarm.type(), name, alarm.detail());
+                        } else {
+                            LOG.info("alarm {} of {} has ended", alarm.type(), name);
+                        }
+                    }
+                });
     }
 }

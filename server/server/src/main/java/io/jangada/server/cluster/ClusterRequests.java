@@ -1,5 +1,7 @@
 package io.jangada.server.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Clock;
@@ -45,7 +47,11 @@ public final class ClusterRequests<R> {
     private final BiConsumer<Object, Throwable> readEnded = this::readEnded;
     private final Clock clock;
     private final Deadlines deadlines;
-    private volatile boolean hasBeenCurrent;
+
+    /** The shared barrier in progress, or the last one. The lock of this object guards it and the next one. */
+    private CompletableFuture<Long> sharedBarrier = CompletableFuture.completedFuture(0L);
+
+    private @Nullable CompletableFuture<Long> nextSharedBarrier;
 
     public ClusterRequests(RaftNode<R> node, LeaderWatch watch, int maxPending, Clock clock) {
         this.node = node;
@@ -104,16 +110,38 @@ public final class ClusterRequests<R> {
 
     /** Returns a future that completes when this node's store is recent enough for a linearizable read. */
     public CompletableFuture<Long> readBarrier(long deadlineNanos, ScheduledExecutorService timer) {
-        CompletableFuture<Long> barrier = admit(node::readBarrier, false, deadlineNanos, timer);
-        if (!hasBeenCurrent) {
-            barrier.thenRun(() -> hasBeenCurrent = true);
-        }
-        return barrier;
+        return admit(node::readBarrier, false, deadlineNanos, timer);
     }
 
-    /** Returns whether a read barrier has succeeded since the start of the node. */
-    public boolean hasBeenCurrent() {
-        return hasBeenCurrent;
+    /** Returns a read barrier to which the limits of this class do not apply. */
+    CompletableFuture<Long> urgentBarrier(long deadlineNanos, ScheduledExecutorService timer) {
+        return new RetryingRequest<>(node::readBarrier, watch, timer, deadlineNanos)
+                .idempotent()
+                .start(deadlines);
+    }
+
+    /** Returns a read barrier that any number of callers share. Only one is in progress at a time. */
+    public synchronized CompletableFuture<Long> sharedBarrier(Duration timeout, ScheduledExecutorService timer) {
+        if (nextSharedBarrier == null) {
+            long deadlineNanos = deadlineAfter(timeout);
+            // The barrier in progress may have started before a change that the caller knows.
+            nextSharedBarrier = sharedBarrier
+                    .exceptionally(failure -> 0L)
+                    .thenComposeAsync(
+                            previous -> {
+                                synchronized (this) {
+                                    sharedBarrier = requireNonNull(nextSharedBarrier);
+                                    nextSharedBarrier = null;
+                                }
+                                return urgentBarrier(deadlineNanos, timer);
+                            },
+                            timer);
+        }
+        return nextSharedBarrier;
+    }
+
+    public LeaderWatch watch() {
+        return watch;
     }
 
     /** Returns the number of requests in progress. */

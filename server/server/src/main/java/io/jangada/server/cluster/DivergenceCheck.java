@@ -140,7 +140,7 @@ public final class DivergenceCheck {
         Membership members = clusterView.currentMembership();
         Long agreed = Quorum.agreed(members, voter -> mark.hashes().get(voter.value()));
         if (agreed == null) {
-            if (mark.hashes().keySet().containsAll(values(members.voters()))) {
+            if (!members.isJoint() && mark.hashes().keySet().containsAll(values(members.voters()))) {
                 reportedMark = mark.index();
                 LOG.error(
                         "the members have different data at revision {}, and no majority agrees ({}). Compare with"

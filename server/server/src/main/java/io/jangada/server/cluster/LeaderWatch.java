@@ -21,7 +21,7 @@ public final class LeaderWatch {
 
     public LeaderWatch(RaftNode<?> node) {
         this.node = node;
-        node.onStatusChange(this::changed);
+        node.onStatusChange(status -> changed());
     }
 
     /** Returns a number that increases with each change. */
@@ -52,7 +52,7 @@ public final class LeaderWatch {
         waiting.remove(action);
     }
 
-    private void changed(NodeStatus status) {
+    void changed() {
         generation.incrementAndGet();
         for (Runnable action : List.copyOf(waiting)) {
             if (waiting.remove(action)) {

@@ -115,6 +115,7 @@ public final class ConfigReader {
                         offline ? null : tls.peers(listenPeers, advertisedPeer),
                         tls.allowedPeers(),
                         tokens(),
+                        tls.isTrue(Setting.STRICT_AUTH),
                         console(tls, listeners, advertised)),
                 new StorageSettings(
                         number(Setting.SNAPSHOT_COUNT),

@@ -6,11 +6,13 @@ import io.grpc.Status;
 import io.jangada.kv.auth.User;
 import io.jangada.kv.model.KvException;
 import io.jangada.server.api.call.Backend;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.measure.SlowRequest;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
+import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import io.jangada.server.observe.ServerActivity;
 import io.jangada.server.rpc.JsonGateway;
@@ -77,11 +79,12 @@ final class ConsoleCalls {
         if (method != null) {
             return gateway.call(exchange, method);
         }
-        // As in the API and in /metrics, the state of the members and the totals need no user.
+        // As in /metrics, the totals need no user.
         Report report =
                 switch (name) {
                     case "session" -> caller -> CompletableFuture.completedFuture(session(caller));
-                    case "cluster" -> caller -> others.states().thenApply(this::cluster);
+                    case "cluster" ->
+                        caller -> others.states(tokenForMembers(caller)).thenApply(this::cluster);
                     case "load" -> caller -> CompletableFuture.completedFuture(load.json());
                     case "slow" -> caller -> CompletableFuture.completedFuture(slowRequests(caller));
                     case "transfer-at-leader" -> caller -> transferAtLeader(caller, exchange.parameters("target"));
@@ -125,12 +128,19 @@ final class ConsoleCalls {
         }
         if (dev != null) {
             session.add("nodes", array(dev.nodes()));
-            if (!authentication || (user != null && user.isRoot())) {
+            if (backend.rebuild().mayAnswer() && (!authentication || (user != null && user.isRoot()))) {
                 session.addProperty("control", dev.url());
                 session.addProperty("secret", dev.secret());
             }
         }
         return session;
+    }
+
+    private AccessControl access() {
+        if (!backend.rebuild().mayAnswer()) {
+            throw new ServerException(ServerError.REBUILDING);
+        }
+        return backend.access();
     }
 
     private @Nullable User userOf(Caller caller) {
@@ -147,6 +157,15 @@ final class ConsoleCalls {
         return array;
     }
 
+    /** Checks that the caller may see the members, and returns the token that they demand. */
+    private @Nullable String tokenForMembers(Caller caller) {
+        if (!backend.access().isStrict()) {
+            return null;
+        }
+        access().requireUser(caller);
+        return caller.token();
+    }
+
     private JsonObject cluster(JsonObject states) {
         JsonObject cluster = new JsonObject();
         cluster.add("others", states);
@@ -160,7 +179,7 @@ final class ConsoleCalls {
 
     /** Slow requests name the keys and addresses of all users. */
     private JsonObject slowRequests(Caller caller) {
-        backend.access().requireRoot(caller);
+        access().requireRoot(caller);
         JsonArray requests = new JsonArray();
         for (SlowRequest request : activity.slowRequests()) {
             JsonObject one = new JsonObject();
@@ -184,7 +203,6 @@ final class ConsoleCalls {
     }
 
     private CompletableFuture<JsonObject> transferAtLeader(Caller caller, List<String> target) {
-        backend.access().requireRoot(caller);
         long id;
         try {
             id = Long.parseUnsignedLong(String.join(",", target));
@@ -193,6 +211,7 @@ final class ConsoleCalls {
                     .withDescription("the parameter target must be the decimal id of a member")
                     .asRuntimeException();
         }
+        access().requireRoot(caller);
         return others.transfer(backend.node().status().raft().leader(), id, caller.token())
                 .thenApply(done -> new JsonObject());
     }

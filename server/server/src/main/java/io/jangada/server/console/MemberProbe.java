@@ -6,6 +6,8 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -66,15 +68,15 @@ final class MemberProbe implements AutoCloseable {
     }
 
     /** Asks the member, unless that has just happened. The future completes when {@link #latest} has the answer. */
-    synchronized CompletableFuture<Void> refresh(List<HttpUrl> urls) {
+    synchronized CompletableFuture<Void> refresh(@Nullable String token, List<HttpUrl> urls) {
         if (request.isDone() && System.nanoTime() - requestNanos >= MIN_INTERVAL_NANOS) {
             requestNanos = System.nanoTime();
-            request = CompletableFuture.runAsync(() -> latest = ask(urls), threads);
+            request = CompletableFuture.runAsync(() -> latest = ask(token, urls), threads);
         }
         return request;
     }
 
-    private JsonObject ask(List<HttpUrl> urls) {
+    private JsonObject ask(@Nullable String token, List<HttpUrl> urls) {
         JsonObject answer = new JsonObject();
         if (urls.isEmpty()) {
             answer.addProperty("error", "It has announced no client URL with a port. Perhaps it has never started.");
@@ -84,13 +86,13 @@ final class MemberProbe implements AutoCloseable {
         EndpointConnection used = connection();
         try {
             used = used == null ? connect(url) : used;
-            StateResponse state = AdminGrpc.newBlockingStub(used.channel())
+            StateResponse state = AdminGrpc.newBlockingStub(withToken(used, token))
                     .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .state(StateRequest.getDefaultInstance());
             if (state.getHeader().getMemberId() != member.value()) {
                 throw new IOException("another server answers there. Correct --advertise-client-urls");
             }
-            StatusResponse status = MaintenanceGrpc.newBlockingStub(used.channel())
+            StatusResponse status = MaintenanceGrpc.newBlockingStub(withToken(used, token))
                     .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .status(StatusRequest.getDefaultInstance());
             answer.add("state", json(state));
@@ -134,20 +136,23 @@ final class MemberProbe implements AutoCloseable {
                     .withDescription("This member cannot reach the client URL of the leader. Open the leader's console")
                     .asRuntimeException());
         }
-        Metadata headers = new Metadata();
-        if (token != null) {
-            headers.put(TOKEN, token);
-        }
         return CompletableFuture.runAsync(
                 () -> {
-                    var unused = AdminGrpc.newBlockingStub(known.channel())
-                            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                    var unused = AdminGrpc.newBlockingStub(withToken(known, token))
                             .withDeadlineAfter(TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                             .transfer(TransferRequest.newBuilder()
                                     .setTarget(target)
                                     .build());
                 },
                 threads);
+    }
+
+    private static Channel withToken(EndpointConnection connection, @Nullable String token) {
+        Metadata headers = new Metadata();
+        if (token != null) {
+            headers.put(TOKEN, token);
+        }
+        return ClientInterceptors.intercept(connection.channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     private synchronized int failures() {

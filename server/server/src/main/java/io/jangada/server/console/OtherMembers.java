@@ -41,16 +41,18 @@ final class OtherMembers implements AutoCloseable {
     }
 
     /** Returns the latest answer of each other member, by its id. */
-    synchronized CompletableFuture<JsonObject> states() {
+    synchronized CompletableFuture<JsonObject> states(@Nullable String token) {
         Map<NodeId, MemberProbe> asked = new HashMap<>();
         List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (Member member : cluster.members()) {
             if (!member.id().equals(cluster.self()) && !threads.isShutdown()) {
                 MemberProbe probe = probes.computeIfAbsent(member.id(), id -> new MemberProbe(id, security, threads));
                 asked.put(member.id(), probe);
-                requests.add(probe.refresh(member.clientUrls().stream()
-                        .filter(url -> !url.isSocket())
-                        .toList()));
+                requests.add(probe.refresh(
+                        token,
+                        member.clientUrls().stream()
+                                .filter(url -> !url.isSocket())
+                                .toList()));
             }
         }
         return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new))

@@ -36,7 +36,7 @@ final class DataFolder implements AutoCloseable {
 
     private static final String ROOT = "root";
     private static final String OWN_NAMES =
-            "LOCK|MEMBER(\\.tmp)?|RAISING|RESTORED|raft|kv|backup-buffer|restoring\\.tmp";
+            "LOCK|MEMBER(\\.tmp)?|NEEDED|RAISING|RESTORED|raft|kv|backup-buffer|restoring\\.tmp";
 
     private final Path path;
     private final FolderLock lockFile;

@@ -44,6 +44,9 @@ public final class DataOnDisk implements ServerData {
         }
         checkVolume();
         Identity identity = FirstStart.identity(config, folder, tls);
+        if (!Files.isDirectory(folder.log())) {
+            new NeededIndex(folder.path()).reset();
+        }
         // This creates the folder of the log, so it must follow the decision whether this is the first start.
         if (config.storage().walDir() != null || Files.isDirectory(folder.log())) {
             placeSegments();
@@ -54,6 +57,20 @@ public final class DataOnDisk implements ServerData {
     @Override
     public Instant restoredAt() throws IOException {
         return new RestoreMark(folder.path()).time();
+    }
+
+    @Override
+    public long neededIndex() throws IOException {
+        return new NeededIndex(folder.path()).read();
+    }
+
+    @Override
+    public void saveNeededIndex(long index) {
+        try {
+            new NeededIndex(folder.path()).save(index);
+        } catch (IOException e) {
+            LOG.warn("cannot write to {}, so this member needs a leader at its next start. Check the disk", place(), e);
+        }
     }
 
     private void checkVolume() {

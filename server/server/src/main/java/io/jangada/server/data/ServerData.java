@@ -3,6 +3,7 @@ package io.jangada.server.data;
 import io.jangada.Jangada;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.StartException;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
@@ -27,6 +28,14 @@ public interface ServerData extends AutoCloseable {
     default Instant restoredAt() throws IOException {
         return Instant.EPOCH;
     }
+
+    /** Returns the entry that the store must reach before it answers without a leader: see {@link Rebuild}. */
+    default long neededIndex() throws IOException {
+        return Rebuild.FROM_LEADER;
+    }
+
+    /** Stores the result of {@link #neededIndex} for later starts. */
+    default void saveNeededIndex(long index) {}
 
     /** Opens the store of the server with this identity. */
     KeyValueStore openStore(Identity identity) throws IOException;

@@ -77,7 +77,7 @@ final class StoreRepair {
     }
 
     /**
-     * Returns where the state will come from.
+     * Decides where the state will come from, and describes that.
      *
      * @throws StartException if there is no other copy of it
      */
@@ -86,6 +86,7 @@ final class StoreRepair {
             return "its own snapshot and log";
         }
         if (hasOtherVoters()) {
+            new NeededIndex(folder.path()).reset();
             return "a snapshot of the leader";
         }
         throw new StartException(

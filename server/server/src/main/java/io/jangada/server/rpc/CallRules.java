@@ -9,22 +9,23 @@ import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The decisions of the services that calls need, over gRPC and as JSON.
  *
  * @param maxMessageBytes the maximum size of a message
- * @param credentials gets the method of the current call, and throws an exception unless the call is from a user
+ * @param credentials gets the method of the current call, and fails unless the call is from a user
  * @param busy returns whether so many requests are in progress that connections with many calls must wait
  * @param errors returns the status for the name of a call and its exception
  * @param counts receives the measurements of the calls
  */
 public record CallRules(
         int maxMessageBytes,
-        Consumer<String> credentials,
+        Function<String, CompletableFuture<?>> credentials,
         BooleanSupplier busy,
         BiFunction<String, Throwable, Status> errors,
         CallCounts counts) {

@@ -131,7 +131,7 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     }
 
     private void convert() {
-        if (isClosed()) {
+        if (isClosed() || reader().awaitsUser(() -> pass(this::convert))) {
             return;
         }
         ByteBuf messages = JsonRequests.messages(getMethodDescriptor(), body);

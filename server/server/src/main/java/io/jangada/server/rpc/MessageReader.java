@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,9 @@ abstract class MessageReader<Q> {
     private long workBytes;
 
     private boolean waiting;
-    private boolean identified;
+
+    /** The check of the credentials; null before the first large request. */
+    private @Nullable CompletableFuture<?> identified;
 
     MessageReader(ServiceCall<Q, ?> call) {
         this.call = call;
@@ -114,10 +117,38 @@ abstract class MessageReader<Q> {
             charge.refused(Limit.REQUEST_BYTES);
             throw call.tooLarge(size).asRuntimeException();
         }
-        if (size > ANONYMOUS_BYTES && !identified) {
-            call.rules().credentials().accept(call.getMethodDescriptor().getFullMethodName());
-            identified = true;
+        if (size > ANONYMOUS_BYTES && identified == null) {
+            identified =
+                    call.rules().credentials().apply(call.getMethodDescriptor().getFullMethodName());
+            if (!identified.isDone()) {
+                // The wait can outlast the call, and keeps its headers.
+                charge.keepUntil(identified);
+            }
         }
+        requireUser();
+    }
+
+    private void requireUser() {
+        if (identified != null && identified.isCompletedExceptionally()) {
+            throw call.rules()
+                    .statusOf(
+                            "credentials",
+                            identified
+                                    .handle((user, failure) -> failure.getCause())
+                                    .join())
+                    .asRuntimeException();
+        }
+    }
+
+    /** Returns whether the check of the credentials is in progress. The action runs after it in that case. */
+    boolean awaitsUser(Runnable retry) {
+        if (identified == null || identified.isDone()) {
+            requireUser();
+            return false;
+        }
+        Runnable next = waitFor(retry);
+        identified.whenCompleteAsync((user, failure) -> next.run(), call.eventLoop());
+        return true;
     }
 
     /**
@@ -127,7 +158,7 @@ abstract class MessageReader<Q> {
      */
     @Nullable
     Q next(Runnable retry) {
-        if (waiting) {
+        if (waiting || awaitsUser(retry)) {
             return null;
         }
         if (workBytes == 0 && !call.turns().hasTime()) {
@@ -138,7 +169,10 @@ abstract class MessageReader<Q> {
         int start = bytes.readerIndex() + PREFIX_BYTES;
         ByteBuffer message = bytes.getByte(bytes.readerIndex()) == 0
                 ? bytes.nioBuffer(start, size - PREFIX_BYTES)
-                : decompressed(bytes.slice(start, size - PREFIX_BYTES)).nioBuffer();
+                : decompressed(bytes.slice(start, size - PREFIX_BYTES), retry);
+        if (message == null) {
+            return null;
+        }
         if (workBytes == 0) {
             workBytes = MessageCost.of(call.getMethodDescriptor(), message, charge);
             // An empty message causes work too, so it also waits while the budget is full.
@@ -171,14 +205,17 @@ abstract class MessageReader<Q> {
         workBytes = 0;
     }
 
-    private ByteBuf decompressed(ByteBuf content) {
+    private @Nullable ByteBuffer decompressed(ByteBuf content, Runnable retry) {
         int maxBytes = call.rules().maxMessageBytes();
         try (InputStream unzipped = new GZIPInputStream(new ByteBufInputStream(content))) {
             byte[] start = unzipped.readNBytes(ANONYMOUS_BYTES + 1);
             requireAllowed(start.length, maxBytes);
+            if (awaitsUser(retry)) {
+                return null;
+            }
             byte[] rest = unzipped.readNBytes(maxBytes + 1 - start.length);
             requireAllowed((long) start.length + rest.length, maxBytes);
-            return Unpooled.wrappedBuffer(start, rest);
+            return Unpooled.wrappedBuffer(start, rest).nioBuffer();
         } catch (IOException e) {
             throw Status.UNIMPLEMENTED
                     .withDescription("the message cannot be decompressed (" + e.getMessage() + "). Use gzip or none")

@@ -184,7 +184,7 @@ class MembershipServicesTest {
         refuse(ChangeRefusal.NO_COMMIT_IN_TERM);
         refuse(ChangeRefusal.CHANGE_OPEN);
         refuse(ChangeRefusal.INDEX_MISMATCH);
-        port.node().failNext(new NotLeaderException(TestPort.OTHER));
+        port.node().failNextChange(new NotLeaderException(TestPort.OTHER));
         remove(0x22);
         assertThat(port.node().changes()).hasSize(5);
     }
@@ -194,7 +194,7 @@ class MembershipServicesTest {
         assertError(() -> moveTo(0), "FAILED_PRECONDITION etcdserver: bad leader transferee");
         assertError(() -> moveTo(0x99), "FAILED_PRECONDITION etcdserver: bad leader transferee");
         moveTo(0x11);
-        port.node().failNext(new TransferFailedException(TransferOutcome.TIMED_OUT));
+        port.node().failNextChange(new TransferFailedException(TransferOutcome.TIMED_OUT));
         assertError(() -> moveTo(0x22), "UNAVAILABLE etcdserver: request timed out, leader transfer took too long");
         moveTo(0x22);
         assertThat(port.node().status().raft().leader()).isEqualTo(TestPort.OTHER);
@@ -206,8 +206,8 @@ class MembershipServicesTest {
 
     @Test
     void aTransferWaitsForTheEndOfAMembershipChange() {
-        port.node().failNext(new TransferFailedException(TransferOutcome.CHANGE_OPEN));
-        port.node().failNext(new TransferFailedException(TransferOutcome.CHANGE_OPEN));
+        port.node().failNextChange(new TransferFailedException(TransferOutcome.CHANGE_OPEN));
+        port.node().failNextChange(new TransferFailedException(TransferOutcome.CHANGE_OPEN));
         moveTo(0x22);
         assertThat(port.node().status().raft().leader()).isEqualTo(TestPort.OTHER);
     }
@@ -299,7 +299,7 @@ class MembershipServicesTest {
     }
 
     private void refuse(ChangeRefusal reason) {
-        port.node().failNext(new ChangeRefusedException(reason));
+        port.node().failNextChange(new ChangeRefusedException(reason));
     }
 
     private MembershipChange lastChange() {

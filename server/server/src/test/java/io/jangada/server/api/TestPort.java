@@ -23,6 +23,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
@@ -81,7 +82,8 @@ public final class TestPort implements AutoCloseable {
         this.store = store;
         this.node = new FakeNode<>(SELF, store);
         this.memory = memory;
-        this.access = new AccessControl(store, Tokens.of(TokenSettings.simple(Duration.ofMinutes(5)), memory), false);
+        this.access =
+                new AccessControl(store, Tokens.of(TokenSettings.simple(Duration.ofMinutes(5)), memory), false, false);
         store.responses().enable();
         node.become(members(0x9));
         ClusterView clusterView = new ClusterView(
@@ -103,7 +105,7 @@ public final class TestPort implements AutoCloseable {
                 node,
                 store,
                 clusterView,
-                watch,
+                new Rebuild(node, requests, Timing.DEFAULT, 0, index -> {}),
                 new DamageWatch(),
                 requests,
                 new MembershipRequests(node, watch, Clock.SYSTEM),
@@ -115,6 +117,7 @@ public final class TestPort implements AutoCloseable {
                 Instant.EPOCH,
                 2,
                 null);
+        backend.rebuild().caughtUp(0);
         port = ClientPort.open(
                 backend,
                 new ClientListeners(

@@ -177,7 +177,12 @@ class UnaryCallTest {
                 .build();
         GrpcServices services = new GrpcServices(
                 name -> puts,
-                new CallRules(1 << 20, anyMethod -> {}, () -> false, GrpcErrors::statusOf, new CallCounts(() -> "")));
+                new CallRules(
+                        1 << 20,
+                        CompletableFuture::completedFuture,
+                        () -> false,
+                        GrpcErrors::statusOf,
+                        new CallCounts(() -> "")));
         server = HttpServer.start(
                 eventLoops,
                 List.of(new HttpAddress(

@@ -69,6 +69,10 @@ class AlarmUpkeepTest {
         upkeep.check();
         assertThat(store.alarms()).containsExactly(own, ofServer, ofClient);
         member.become(9, SELF);
+        member.node().lagBehind(-1);
+        upkeep.check();
+        assertThat(store.alarms()).as("before the removal is committed").contains(ofServer);
+        member.node().lagBehind(0);
         upkeep.check();
         assertThat(store.alarms()).containsExactly(own, ofClient);
     }

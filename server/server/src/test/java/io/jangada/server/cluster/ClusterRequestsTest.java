@@ -46,6 +46,19 @@ class ClusterRequestsTest {
     }
 
     @Test
+    void allCallersAfterTheStartOfASharedBarrierShareTheNext() throws Exception {
+        node.hangNext();
+        CompletableFuture<Long> first = requests.sharedBarrier(Duration.ofDays(1), timer);
+        timer.submit(() -> {}).get();
+        CompletableFuture<Long> next = requests.sharedBarrier(Duration.ofDays(1), timer);
+        timer.submit(() -> {}).get();
+        assertThat(requests.sharedBarrier(Duration.ofDays(1), timer))
+                .isSameAs(next)
+                .isNotSameAs(first);
+        assertThat(node.calls()).isOne();
+    }
+
+    @Test
     void aProposalWaitsForALeader() throws Exception {
         node.lead(NodeId.NONE, 4);
         node.failNext(new NotLeaderException(NodeId.NONE));

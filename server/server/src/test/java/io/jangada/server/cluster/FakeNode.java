@@ -44,6 +44,7 @@ public final class FakeNode<R> implements RaftNode<R> {
     private final StateMachine<R> stateMachine;
     private final List<Consumer<NodeStatus>> listeners = new CopyOnWriteArrayList<>();
     private final Deque<Supplier<CompletableFuture<?>>> scripted = new ArrayDeque<>();
+    private final Deque<Supplier<CompletableFuture<?>>> scriptedChanges = new ArrayDeque<>();
     private final NodeId self;
     private NodeStatus.Health health = NodeStatus.Health.RUNNING;
     private @Nullable Throwable failure;
@@ -85,6 +86,19 @@ public final class FakeNode<R> implements RaftNode<R> {
     /** Makes the next proposal or read barrier fail with this exception. */
     public synchronized void failNext(Throwable cause) {
         scripted.add(() -> CompletableFuture.failedFuture(cause));
+    }
+
+    /** Runs an action in the next read barrier, which then succeeds: a member that lags applies its entries there. */
+    public synchronized void inNextBarrier(Runnable action) {
+        scripted.add(() -> {
+            action.run();
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
+    /** Makes the next membership change or transfer fail with this exception. */
+    public synchronized void failNextChange(Throwable cause) {
+        scriptedChanges.add(() -> CompletableFuture.failedFuture(cause));
     }
 
     /** Makes the next proposal or read barrier never complete. */
@@ -208,7 +222,7 @@ public final class FakeNode<R> implements RaftNode<R> {
     public synchronized CompletableFuture<MembershipAt> changeMembership(MembershipChange change, Duration timeout) {
         calls++;
         changes.add(change);
-        Supplier<CompletableFuture<?>> script = scripted.poll();
+        Supplier<CompletableFuture<?>> script = scriptedChanges.poll();
         if (script != null) {
             return script.get().thenApply(never -> membership);
         }
@@ -261,7 +275,7 @@ public final class FakeNode<R> implements RaftNode<R> {
 
     @Override
     public synchronized CompletableFuture<NodeId> transferLeadership(NodeId target, Duration timeout) {
-        Supplier<CompletableFuture<?>> script = scripted.poll();
+        Supplier<CompletableFuture<?>> script = scriptedChanges.poll();
         if (script != null) {
             return script.get().thenApply(never -> NodeId.NONE);
         }

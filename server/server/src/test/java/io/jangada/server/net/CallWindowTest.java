@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -77,7 +78,11 @@ class CallWindowTest {
         return new GrpcServices(
                 Map.of(KVGrpc.SERVICE_NAME, kv.bindService(), WatchGrpc.SERVICE_NAME, watch.bindService())::get,
                 new CallRules(
-                        1_000, method -> {}, () -> busy, (call, failure) -> Status.INTERNAL, new CallCounts(() -> "")));
+                        1_000,
+                        CompletableFuture::completedFuture,
+                        () -> busy,
+                        (call, failure) -> Status.INTERNAL,
+                        new CallCounts(() -> "")));
     }
 
     private static final class Ignoring implements StreamObserver<WatchRequest> {

@@ -160,7 +160,7 @@ class Http2SessionTest {
                 name -> service,
                 new CallRules(
                         100_000,
-                        method -> {},
+                        CompletableFuture::completedFuture,
                         () -> false,
                         (call, failure) -> Status.INTERNAL,
                         new CallCounts(() -> "")));

@@ -13,6 +13,7 @@ import io.jangada.api.ForwardingNode;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.spi.Clock;
+import io.jangada.core.config.Timing;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.kv.KeyValueStore;
@@ -29,6 +30,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.HttpUrl;
@@ -118,24 +120,26 @@ abstract class ClientPortTarget implements FuzzTarget {
         real.propose(KvCommands.encode(CommandTarget.commands().get(0))).join();
         node = new ReadOnlyNode(real);
         LeaderWatch watch = new LeaderWatch(node);
+        ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 1_000, Clock.SYSTEM);
         Backend backend = new Backend(
                 node,
                 store,
                 new ClusterView(identity.cluster(), identity.self(), () -> real.status()
                         .raft()
                         .membership()),
-                watch,
+                new Rebuild(node, requests, Timing.DEFAULT, 0, index -> {}),
                 new DamageWatch(),
-                new ClusterRequests<>(node, watch, 1_000, Clock.SYSTEM),
+                requests,
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
-                new AccessControl(store, Tokens.of(config.security().tokens(), budget), false),
+                new AccessControl(store, Tokens.of(config.security().tokens(), budget), false, false),
                 config.limits(),
                 budget,
                 config.timing(),
                 Instant.EPOCH,
                 2,
                 null);
+        backend.rebuild().caughtUp(0);
         port = ClientPort.open(
                 backend,
                 new ClientListeners(

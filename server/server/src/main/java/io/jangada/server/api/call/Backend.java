@@ -12,6 +12,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.LocalMember;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ClientBudget;
 import java.time.Instant;
@@ -27,7 +28,7 @@ public record Backend(
         RaftNode<KvResponse> node,
         KeyValueStore store,
         ClusterView clusterView,
-        LeaderWatch watch,
+        Rebuild rebuild,
         DamageWatch damage,
         ClusterRequests<KvResponse> requests,
         MembershipRequests membership,
@@ -39,4 +40,9 @@ public record Backend(
         Instant restoredAt,
         int keptSnapshots,
         @Nullable ArchiveThreads archive)
-        implements LocalMember {}
+        implements LocalMember {
+
+    public LeaderWatch watch() {
+        return requests.watch();
+    }
+}

@@ -1,6 +1,8 @@
 package io.jangada.server.api.call;
 
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client stream with any number of requests. It receives none while the client does not read its responses.
@@ -9,10 +11,17 @@ import io.grpc.stub.StreamObserver;
  * @param <A> the type of the responses
  */
 public abstract class RequestStream<Q, A> extends ClientStream<A> implements StreamObserver<Q> {
+    private final Backend backend;
     private boolean allReceived;
 
-    public RequestStream(StreamObserver<A> observer, OpenStreams streams) {
+    /** A request that was refused by a state that may be stale. The later ones wait for it. */
+    private @Nullable Q refused;
+
+    private boolean confirmed;
+
+    public RequestStream(StreamObserver<A> observer, OpenStreams streams, Backend backend) {
         super(observer, streams);
+        this.backend = backend;
     }
 
     /** Starts to receive requests. */
@@ -20,6 +29,9 @@ public abstract class RequestStream<Q, A> extends ClientStream<A> implements Str
         open();
         return this;
     }
+
+    /** Throws an exception if {@link #handle} would refuse the user of this request. */
+    public abstract void checkAccess(Q request);
 
     public abstract void handle(Q request);
 
@@ -31,7 +43,13 @@ public abstract class RequestStream<Q, A> extends ClientStream<A> implements Str
 
     /** Call this when the result of {@link #canReceive} may have changed. Waiting requests are handled at once. */
     public final void updateReceiving() {
-        call().setSuspended(!canReceive());
+        Q request = refused;
+        if (request != null && confirmed && canReceive()) {
+            refused = null;
+            confirmed = false;
+            step(() -> handle(request));
+        }
+        call().setSuspended(refused != null || !canReceive());
     }
 
     @Override
@@ -41,22 +59,42 @@ public abstract class RequestStream<Q, A> extends ClientStream<A> implements Str
     }
 
     private void completeIfDone() {
-        if (allReceived && isDone()) {
+        if (allReceived && refused == null && isDone()) {
             complete();
         }
     }
 
     @Override
     public final void onNext(Q request) {
-        if (hasEnded()) {
-            return;
-        }
+        step(() -> {
+            CompletableFuture<?> current = Refusals.confirmIfRefused(backend, call(), () -> checkAccess(request));
+            if (current == null) {
+                handle(request);
+                return;
+            }
+            refused = request;
+            charge().keepWorkUntil(current);
+            current.whenCompleteAsync(
+                    (index, failure) -> {
+                        if (failure != null) {
+                            fail(failure);
+                        }
+                        confirmed = true;
+                        ready();
+                    },
+                    eventLoop());
+        });
+        updateReceiving();
+    }
+
+    private void step(Runnable step) {
         try {
-            handle(request);
+            if (!hasEnded()) {
+                step.run();
+            }
         } catch (RuntimeException e) {
             fail(e);
         }
-        updateReceiving();
     }
 
     @Override

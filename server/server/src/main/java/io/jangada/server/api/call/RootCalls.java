@@ -3,10 +3,7 @@ package io.jangada.server.api.call;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ClusterRequests;
 
-/**
- * Runs the calls of root that change the cluster without a command, so that the store cannot check their user. The
- * store of a new or restored member is empty at first, and then shows no sign of authentication.
- */
+/** Runs the calls of root that change the cluster without a command, so that the store cannot check their user. */
 public final class RootCalls {
     private final ClusterRequests<?> requests;
     private final AccessControl access;
@@ -16,16 +13,11 @@ public final class RootCalls {
         this.access = backend.access();
     }
 
-    /** Runs a step of a call if its user is root, but not before this member has been up to date once. */
+    /** Runs a step of a call if its user is root in the latest state. */
     public void run(UnaryCall<?> call, Runnable step) {
-        Runnable checked = () -> {
+        call.step(() -> call.after(requests.readBarrier(call.deadlineNanos(), call.eventLoop()), index -> {
             access.requireRoot(call.caller());
             step.run();
-        };
-        call.step(
-                requests.hasBeenCurrent()
-                        ? checked
-                        : () -> call.after(
-                                requests.readBarrier(call.deadlineNanos(), call.eventLoop()), index -> checked.run()));
+        }));
     }
 }

@@ -71,13 +71,19 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
         this.observer = observer;
         this.context = context;
         this.eventLoop = context.eventLoop();
-        long clientMillis = context.timeoutMillis();
+        this.deadlineNanos = deadlineOf(context, limits, enter(CallStage.EXECUTE));
+    }
+
+    /** Returns the time by which a call must end whose work starts now. */
+    public static long deadlineOf(IncomingCall call, ServerLimits limits, long nowNanos) {
+        long clientMillis = call.timeoutMillis();
         long allowedMillis = limits.requestTimeout().toMillis();
         if (clientMillis > 0) {
             long margin = Math.min(CLIENT_MARGIN_MILLIS, clientMillis / 10);
-            allowedMillis = Math.min(allowedMillis, clientMillis - margin);
+            allowedMillis =
+                    Math.min(allowedMillis, clientMillis - margin - (nowNanos - call.arrivalNanos()) / 1_000_000);
         }
-        this.deadlineNanos = enter(CallStage.EXECUTE) + allowedMillis * 1_000_000;
+        return nowNanos + allowedMillis * 1_000_000;
     }
 
     /** Starts a call that has just been received. Call this on its event loop. */

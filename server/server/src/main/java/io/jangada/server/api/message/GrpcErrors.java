@@ -2,8 +2,10 @@ package io.jangada.server.api.message;
 
 import io.grpc.Status;
 import io.jangada.api.error.ChangeRefusedException;
+import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.kv.model.KvException;
+import io.jangada.kv.mvcc.PhysicalCompaction;
 import io.jangada.kv.mvcc.View.IndexReleasedException;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.net.Charge;
@@ -64,11 +66,14 @@ public final class GrpcErrors {
         if (failure instanceof UnknownEnumValueException unknown) {
             return Status.INVALID_ARGUMENT.withDescription(unknown.getMessage());
         }
-        if (failure instanceof IndexReleasedException) {
+        if (failure instanceof IndexReleasedException || failure instanceof PhysicalCompaction.StoppedException) {
             return ServerError.RESTORING.status();
         }
         if (DamageWatch.damageOf(failure).isPresent()) {
             return ServerError.DAMAGED.status();
+        }
+        if (failure instanceof SnapshotFailedException) {
+            return Status.FAILED_PRECONDITION.withDescription("etcdserver: " + failure.getMessage());
         }
         LOG.error("{} failed with an unexpected error", call, failure);
         if (failure instanceof OutOfMemoryError) {

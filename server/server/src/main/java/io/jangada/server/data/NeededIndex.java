@@ -1,0 +1,52 @@
+package io.jangada.server.data;
+
+import io.jangada.api.internal.PrivateFiles;
+import io.jangada.server.cluster.Rebuild;
+import io.jangada.storage.disk.RealDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * The file {@code NEEDED} in a data folder: the index at which a member that began without data was first up to date,
+ * in eight bytes. Until then, the file is empty. A folder without the file has its data.
+ */
+record NeededIndex(Path folder) {
+    private Path file() {
+        return folder.resolve("NEEDED");
+    }
+
+    /** Records durably that the state must come from a leader. */
+    void reset() throws IOException {
+        write(new byte[0]);
+    }
+
+    void save(long index) throws IOException {
+        write(ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+    }
+
+    /** Writes in place, because the file must exist at every moment. */
+    private void write(byte[] content) throws IOException {
+        if (!Files.exists(file())) {
+            PrivateFiles.write(file(), content);
+            RealDisk.open(folder).sync();
+        }
+        try (FileChannel channel = FileChannel.open(file(), StandardOpenOption.WRITE)) {
+            channel.truncate(0).write(ByteBuffer.wrap(content));
+            channel.force(true);
+        }
+    }
+
+    long read() throws IOException {
+        if (!Files.exists(file())) {
+            return 0;
+        }
+        byte[] content = Files.readAllBytes(file());
+        long index = content.length == Long.BYTES ? ByteBuffer.wrap(content).getLong() : 0;
+        // A crash can leave zeros.
+        return index > 0 ? index : Rebuild.FROM_LEADER;
+    }
+}
