@@ -94,7 +94,7 @@ final class GrpcWatch implements StreamObserver<WatchResponse> {
                 event.hasPrevKv() ? version(event.getPrevKv()) : null);
     }
 
-    private static KeyValue version(io.jangada.etcd.mvcc.KeyValue kv) {
+    static KeyValue version(io.jangada.etcd.mvcc.KeyValue kv) {
         return new KeyValue(
                 Bytes.wrap(kv.getKey().toByteArray()),
                 kv.getCreateRevision(),

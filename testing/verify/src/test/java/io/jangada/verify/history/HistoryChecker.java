@@ -9,22 +9,17 @@ final class HistoryChecker {
 
     /** Returns a sentence for each violation, for clocks without drift. */
     static List<String> violations(History history) {
-        return violations(history, 0);
+        return violations(history, new LeaseRules.Clocks(0, List.of(), 0));
     }
 
-    /**
-     * Returns a sentence for each violation.
-     *
-     * @param clockDrift the largest difference between the speed of a member's clock and that of the clients, as a
-     *     fraction
-     */
-    static List<String> violations(History history, double clockDrift) {
+    /** Returns a sentence for each violation. */
+    static List<String> violations(History history, LeaseRules.Clocks clocks) {
         List<String> violations = new ArrayList<>();
         Revisions revisions = Revisions.of(history, violations);
         for (WatchRecord watch : history.watches()) {
             new WatchRules(revisions, history.compactRevision(), watch, violations).check();
         }
-        new LeaseRules(history, revisions, clockDrift, violations).check();
+        new LeaseRules(history, revisions, clocks, violations).check();
         return violations;
     }
 }

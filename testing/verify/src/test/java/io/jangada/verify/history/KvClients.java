@@ -1,6 +1,5 @@
 package io.jangada.verify.history;
 
-import io.jangada.api.error.RaftException;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -114,10 +112,8 @@ final class KvClients {
     private void write(KvRequest request) {
         send(request, (response, failure) -> {
             if (response == null) {
-                if (!hadNoEffect(failure)) {
-                    writes.add(Write.unknown(KvRandomRequests.possibleChanges(request)));
-                }
-            } else if (!(response instanceof KvResponse.Refused)) {
+                writes.add(Write.unknown(KvRandomRequests.possibleChanges(request)));
+            } else {
                 List<Write.Change> changes = KvRandomRequests.changes(request, response);
                 if (!changes.isEmpty()) {
                     writes.add(new Write(time.now(), response.revision(), changes));
@@ -166,10 +162,5 @@ final class KvClients {
                 .send(request)
                 .whenComplete((response, failure) -> time.after(delayNanos, () -> once.accept(response, failure)));
         time.after(timeoutNanos, () -> once.accept(null, null));
-    }
-
-    private static boolean hadNoEffect(@Nullable Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof RaftException raft && raft.hadNoEffect();
     }
 }

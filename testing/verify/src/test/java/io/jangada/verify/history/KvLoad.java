@@ -23,22 +23,27 @@ final class KvLoad {
     private final long timeoutNanos;
     private final long thinkNanos;
     private final KvClients clients;
+    private final LockClients locks;
+    private final List<ServiceClient> others;
     private final List<KvWatcher> watchers = new ArrayList<>();
     /** The members that have answered a linearizable read after the last lease had ended. */
     private final Set<KvMember> upToDate = new LinkedHashSet<>();
 
     private long finalRevision;
 
-    KvLoad(KvCluster cluster, ClientTime time, SimRandom chance, FaultPlan plan) {
+    KvLoad(KvCluster cluster) {
+        FaultPlan plan = cluster.plan();
         this.cluster = cluster;
-        this.time = time;
-        this.chance = chance;
+        this.time = cluster;
+        this.chance = cluster.chance();
         this.timeoutNanos = plan.timing().electionTimeoutMaxNanos();
         this.thinkNanos = plan.chaosNanos() / REQUESTS;
         for (int number = 0; number < WATCHERS; number++) {
             WatchedRange range = number == 0 ? WatchedRange.ALL : chance.pick(List.of(WatchedRange.values()));
-            Endpoint.WatchOptions options =
-                    new Endpoint.WatchOptions(range, WatchRecord.Filter.NONE, number == 0 || chance.chance(0.5));
+            Endpoint.WatchOptions options = new Endpoint.WatchOptions(
+                    range,
+                    number == 0 ? WatchRecord.Filter.NONE : chance.pick(List.of(WatchRecord.Filter.values())),
+                    number == 0 || chance.chance(0.5));
             watchers.add(new KvWatcher(number, options, time, chance, this::member, 50 * thinkNanos));
         }
         this.clients = new KvClients(
@@ -47,16 +52,25 @@ final class KvLoad {
                 new KvClients.Times(thinkNanos, 6 * timeoutNanos),
                 this::member,
                 watchers.get(0)::lastRevision);
+        this.locks = new LockClients(cluster);
+        AccessClients access = new AccessClients(cluster);
+        StateReaders readers = new StateReaders(cluster, clients::compactRevision);
+        this.others = List.of(locks, access, readers, new OperatorClient(cluster));
+        cluster.whenRebuilding(member -> readers.pause(chance.pick(List.of(0.0, 0.01, 1.0)), () -> {
+            readers.read(member);
+            access.readAnonymously(member);
+        }));
     }
 
     /** Returns a random member, at the end one that has all changes. */
     private Endpoint member() {
-        KvMember member = chance.pick(upToDate.isEmpty() ? cluster.members() : List.copyOf(upToDate));
-        return new SimEndpoint(member, time, chance, 1 + thinkNanos / 2);
+        KvMember member = upToDate.isEmpty() ? cluster.pick() : chance.pick(List.copyOf(upToDate));
+        return new GrpcEndpoint(member.name(), new SimConnection(member, cluster, SimCall.ROOT, 0), time);
     }
 
     void start() {
         clients.start();
+        others.forEach(ServiceClient::start);
         watchers.get(0).start(2);
         for (KvWatcher watcher : watchers.subList(1, WATCHERS)) {
             time.after(chance.exponential(20 * timeoutNanos), () -> watcher.start(chance.chance(0.5) ? 0 : 2));
@@ -65,6 +79,7 @@ final class KvLoad {
 
     void healed() {
         clients.stop();
+        others.forEach(ServiceClient::stop);
         readEverywhere();
     }
 
@@ -81,7 +96,7 @@ final class KvLoad {
     }
 
     private void answered(KvMember member) {
-        if (clients.isDone() && member.store().leases().ids().isEmpty()) {
+        if (clients.isDone() && member.store().leases().ids().stream().allMatch(LockClients::owns)) {
             if (upToDate.isEmpty()) {
                 finalRevision = member.store().revision();
             }
@@ -103,9 +118,12 @@ final class KvLoad {
 
     /** Returns the observations of all clients. */
     History history() {
-        List<WatchRecord> records =
-                watchers.stream().flatMap(watcher -> watcher.records().stream()).toList();
-        return new History(clients.writes(), records, clients.leaseCalls(), clients.compactRevision());
+        List<WatchRecord> records = new ArrayList<>(List.of(cluster.changes().asWatch()));
+        watchers.forEach(watcher -> records.addAll(watcher.records()));
+        List<Write> writes = new ArrayList<>(clients.writes());
+        writes.add(locks.possibleDeletions());
+        return new History(
+                writes, records, clients.leaseCalls(), cluster.changes().compactRevision());
     }
 
     /** Returns a sentence if two members have applied the same entries and differ. */

@@ -1,102 +1,224 @@
 package io.jangada.verify.history;
 
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.jangada.api.ClusterId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Clock;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
 import io.jangada.kv.engine.MemoryEngine;
-import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.KvResponse;
-import io.jangada.kv.watch.Watch;
-import io.jangada.server.cluster.LeaseTimekeeper;
+import io.jangada.server.ServerJobs;
+import io.jangada.server.api.ApiServices;
+import io.jangada.server.api.KeyUsage;
+import io.jangada.server.api.call.Backend;
+import io.jangada.server.api.call.OpenStreams;
+import io.jangada.server.auth.AccessControl;
+import io.jangada.server.auth.Tokens;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
+import io.jangada.server.cluster.LeaderWatch;
+import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.cluster.Rebuild;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.net.Account;
+import io.jangada.server.net.Charge;
+import io.jangada.server.net.ClientBudget;
 import io.jangada.testkit.sim.LocalNodeProcess;
 import io.jangada.testkit.sim.Machine;
 import io.jangada.testkit.sim.SimProcess;
-import java.util.concurrent.CompletableFuture;
+import io.netty.channel.Channel;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 
-/** A simulated server without network ports: the production node with its store and the revocation of leases. */
+/** A process of a simulated server: the production node, store, services and jobs, without ports and threads. */
 final class KvMember implements SimProcess {
-    private static final long PAUSE_NANOS = LeaseTimekeeper.PAUSE.toNanos();
-
-    private final PlantedBug bug;
-    private final String name;
+    private final KvCluster cluster;
+    private final NodeId id;
+    private final SimThreads threads;
     private final KeyValueStore store;
-    private final KvStateMachine stateMachine;
     private final SimProcess process;
-    private final LeaseTimekeeper expired;
-    private long nextCheckNanos = Long.MIN_VALUE;
+    private final ApiServices services;
+    private final Account account;
+    private final Channel channel = new EmbeddedChannel();
+    private final long startNanos;
+    private final long firstCommitIndex;
+    private long leaderlessNanos = Long.MAX_VALUE;
+
+    /** The type of the node that the services use. */
+    private interface StoreNode extends RaftNode<KvResponse> {}
 
     /** Starts a member on this machine. */
-    KvMember(Machine machine, PlantedBug bug) {
-        this.bug = bug;
-        name = "n" + machine.config().self();
+    KvMember(Machine machine, KvCluster cluster) {
+        this.cluster = cluster;
+        id = machine.config().self();
+        threads = new SimThreads(machine.clock().nanoTime());
+        int speed = bug() == PlantedBug.FAST_LEASES ? 2 : 1;
         store = KeyValueStore.open(
-                new MemoryEngine(), new ForwardClock(machine.clock(), bug == PlantedBug.FAST_LEASES ? 2 : 1)::nanoTime);
-        stateMachine = new KvStateMachine(machine.stateMachine(), store);
+                new MemoryEngine(), () -> speed * threads.ticker().nanoTime());
+        store.responses().enable();
+        KvStateMachine stateMachine = new KvStateMachine(
+                machine.stateMachine(), store, () -> cluster.changes().record(store, cluster.now()));
         process = LocalNodeProcess.start(machine.withStateMachine(stateMachine));
-        expired = new LeaseTimekeeper(
-                process.node(), store.leases(), machine.config().timing());
+        startNanos = cluster.now();
+        firstCommitIndex = node().status().raft().commitIndex();
+
+        Backend backend = backend(storeNode(stateMachine), machine.config().timing());
+        OpenStreams streams = new OpenStreams(backend.watch(), Duration.ofSeconds(1));
+        KeyUsage usage = new KeyUsage(backend);
+        services = new ApiServices(backend, streams, usage);
+        account = requireNonNull(backend.budget().open(InetAddress.getLoopbackAddress(), threads));
+        threads.execute(() -> {
+            usage.begin(threads);
+            new ServerJobs(backend, cluster.config(), () -> threads).begin(List.of(), streams::endCurrent, () -> {});
+        });
     }
 
-    /**
-     * A clock that never goes back. The simulator can pause a thread while it reads the clock, and let other threads
-     * read it meanwhile.
-     */
-    private static final class ForwardClock {
-        private final Clock clock;
-        private final int speed;
-        private long last = Long.MIN_VALUE;
+    /** Returns the node with the commands and results of the store in place of those of the simulator. */
+    private StoreNode storeNode(KvStateMachine stateMachine) {
+        return (StoreNode) Proxy.newProxyInstance(
+                StoreNode.class.getClassLoader(),
+                new Class<?>[] {StoreNode.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "propose" ->
+                        node().propose(KvStateMachine.mark(withSeededKey((byte[]) arguments[0])))
+                                .thenApply(stateMachine::response);
+                    case "status" -> bug().change(node().status());
+                    default -> method.invoke(node(), arguments);
+                });
+    }
 
-        ForwardClock(Clock clock, int speed) {
-            this.clock = clock;
-            this.speed = speed;
+    /** Replaces the random key for tokens, which is the last field of its command. */
+    private byte[] withSeededKey(byte[] command) {
+        if (KvCommands.decode(command).content() instanceof AuthRequest.Enable enable) {
+            Arrays.fill(command, command.length - enable.tokenKey().length(), command.length, (byte) 0);
+            ByteBuffer.wrap(command)
+                    .putLong(command.length - Long.BYTES, cluster.chance().next());
         }
+        return command;
+    }
 
-        long nanoTime() {
-            long now = speed * clock.nanoTime();
-            last = Math.max(last, now);
-            return last;
-        }
+    private Backend backend(StoreNode node, Timing timing) {
+        ServerConfig config = cluster.config();
+        Clock clock = threads.ticker()::nanoTime;
+        ClientBudget budget = new ClientBudget(1 << 30);
+        LeaderWatch watch = new LeaderWatch(node);
+        ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 1_000, clock);
+        return new Backend(
+                node,
+                store,
+                new ClusterView(
+                        new ClusterId(1),
+                        id,
+                        () -> cluster.described(node.status().raft().membership())),
+                new Rebuild(
+                        node,
+                        requests,
+                        timing,
+                        cluster.neededIndexes().getOrDefault(id, Rebuild.FROM_LEADER),
+                        index -> cluster.neededIndexes().put(id, index)),
+                DamageWatch.begin(node, store),
+                requests,
+                new MembershipRequests(node, watch, clock),
+                threads.readPool(),
+                new AccessControl(
+                        store,
+                        Tokens.of(config.security().tokens(), budget),
+                        true,
+                        config.security().strictAuth()),
+                config.limits(),
+                budget,
+                timing,
+                Instant.EPOCH,
+                1,
+                null);
+    }
+
+    NodeId id() {
+        return id;
     }
 
     String name() {
-        return name;
+        return "n" + id;
+    }
+
+    PlantedBug bug() {
+        return cluster.bug();
     }
 
     KeyValueStore store() {
         return store;
     }
 
-    /** Returns the revision of a progress notification for this watch, as the server does; 0 if none is due. */
-    long progressOf(Watch watch) {
-        if (bug == PlantedBug.HASTY_PROGRESS) {
-            return store.revision();
-        }
-        long revision = watch.completeUntil();
-        return watch.nextRevision() <= revision + 1 ? revision : 0;
+    SimThreads threads() {
+        return threads;
     }
 
-    /** Replicates a request and returns the response of this member. */
-    CompletableFuture<KvResponse> propose(KvRequest request) {
-        return process.node().propose(KvStateMachine.encode(request)).thenApply(stateMachine::response);
+    Channel channel() {
+        return channel;
     }
 
-    /** Runs a part of the node. The loop also revokes expired leases, which have their own timer in the server. */
+    Charge newCharge() {
+        return account.charge(limit -> {});
+    }
+
+    ServerMethodDefinition<?, ?> find(MethodDescriptor<?, ?> method) {
+        return requireNonNull(requireNonNull(services.find(requireNonNull(method.getServiceName())))
+                .getMethod(method.getFullMethodName()));
+    }
+
+    /** Returns the commit index that this process found on its disk. */
+    long firstCommitIndex() {
+        return firstCommitIndex;
+    }
+
+    /**
+     * Returns the time from which the state of a serializable read must be. That is the start of this process if it has
+     * had a leader during the whole call, and otherwise the member's first contact with a leader.
+     */
+    long oldestStateNanos(long sentNanos) {
+        return Math.min(sentNanos, Math.max(cluster.joinedNanos(id), hadLeaderSince(sentNanos) ? startNanos : 0));
+    }
+
+    boolean hadLeaderSince(long nanos) {
+        return leaderlessNanos < nanos;
+    }
+
     @Override
     public long run(Part part, long nowNanos) {
+        threads.advanceTo(nowNanos);
+        observe();
         long next = process.run(part, nowNanos);
-        if (part != Part.LOOP) {
-            return next;
-        }
-        if (nowNanos >= nextCheckNanos) {
-            nextCheckNanos = nowNanos + PAUSE_NANOS;
-            expired.check(revoke -> propose(revoke));
-        }
-        return Math.min(next, nextCheckNanos);
+        observe();
+        return part == Part.BACKGROUND ? Math.min(next, threads.turn()) : next;
+    }
+
+    private void observe() {
+        RaftStatus raft = node().status().raft();
+        leaderlessNanos = raft.leader().isNone() ? Long.MAX_VALUE : Math.min(leaderlessNanos, cluster.now());
+        cluster.observe(raft);
     }
 
     @Override
     public void onWork(Part part, Runnable signal) {
         process.onWork(part, signal);
+        if (part == Part.BACKGROUND) {
+            threads.onWork(signal);
+        }
     }
 
     @Override

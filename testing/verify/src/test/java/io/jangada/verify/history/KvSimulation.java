@@ -1,5 +1,10 @@
 package io.jangada.verify.history;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Fault;
@@ -10,15 +15,18 @@ import io.jangada.testkit.sim.SimLoad;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.SimReport;
 import io.jangada.testkit.sim.Simulation;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 
 /**
- * Simulates a cluster of key-value stores with all faults of the simulator, and checks what the clients observe. The
+ * Simulates a cluster of key-value servers with all faults of the simulator, and checks what the clients observe. The
  * seed determines everything.
  */
 final class KvSimulation implements SimLoad {
@@ -26,33 +34,42 @@ final class KvSimulation implements SimLoad {
 
     private final KvCluster cluster;
     private final FaultPlan plan;
-    private final SimRandom chance;
+
     private @Nullable KvLoad load;
 
     /**
      * The result of one seed.
      *
      * @param violations a sentence for each violation; empty if there was none
+     * @param checks the number of observations that each checker has judged
      */
-    record Outcome(long seed, List<String> violations, History history, SimReport report) {}
-
-    /** The virtual time of a simulation. */
-    private record SimTime(Scheduler scheduler) implements ClientTime {
-        @Override
-        public long now() {
-            return scheduler.now();
-        }
-
-        @Override
-        public void after(long delayNanos, Runnable action) {
-            scheduler.after(delayNanos, action);
-        }
-    }
+    record Outcome(long seed, List<String> violations, History history, SimReport report, Map<String, Long> checks) {}
 
     private KvSimulation(long seed, PlantedBug bug) {
-        this.cluster = new KvCluster(bug);
         this.plan = plan(seed);
-        this.chance = new SimRandom(seed).fork("key-value clients");
+        this.cluster = new KvCluster(bug, plan, new SimRandom(seed).fork("key-value clients"));
+    }
+
+    /** Silences the log of the simulated members. An error is a violation, because jobs only log it. */
+    private final class LoggedErrors extends TurboFilter {
+        private final Thread thread = Thread.currentThread();
+
+        @Override
+        public FilterReply decide(
+                Marker marker,
+                Logger logger,
+                Level level,
+                String format,
+                Object @Nullable [] arguments,
+                @Nullable Throwable cause) {
+            if (Thread.currentThread() != thread) {
+                return FilterReply.NEUTRAL;
+            }
+            if (level == Level.ERROR && logger.getName().startsWith("io.jangada.server")) {
+                cluster.require(false, "NoFailure", () -> format + " " + Arrays.toString(arguments) + " " + cause);
+            }
+            return FilterReply.DENY;
+        }
     }
 
     static Outcome run(long seed) {
@@ -65,20 +82,30 @@ final class KvSimulation implements SimLoad {
     }
 
     private Outcome simulate(long seed) {
-        SimReport report = Simulation.run(seed, plan, cluster, this);
+        List<TurboFilter> filters = ((LoggerContext) LoggerFactory.getILoggerFactory()).getTurboFilterList();
+        TurboFilter errors = new LoggedErrors();
+        filters.add(errors);
+        SimReport report;
+        try {
+            report = Simulation.run(seed, plan, cluster, this);
+        } finally {
+            filters.remove(errors);
+        }
         History history = load().history();
-        List<String> violations = new ArrayList<>();
+        List<String> violations = cluster.violations();
         if (report.violation() != null) {
             violations.add(report.violation().getMessage());
         }
-        violations.addAll(HistoryChecker.violations(history, plan.clockDriftPpm() / 1e6));
+        violations.addAll(HistoryChecker.violations(
+                history,
+                new LeaseRules.Clocks(plan.clockDriftPpm() / 1e6, cluster.elections(), 3 * cluster.timeoutNanos())));
         violations.addAll(load().differences());
-        return new Outcome(seed, violations, history, report);
+        return new Outcome(seed, violations, history, report, cluster.checks());
     }
 
     /**
-     * Returns the usual plan of this seed with these differences: no node loses all its data, every node has a store
-     * and forwards commands, snapshots are sent fast, because a store is large, and the run is shorter, with fewer
+     * Returns the usual plan of this seed with these differences: no node loses all its data, every node has the
+     * settings of a server, snapshots are sent fast, because a store is large, and the run is shorter, with fewer
      * requests of the simulator's own clients.
      */
     private static FaultPlan plan(long seed) {
@@ -87,8 +114,16 @@ final class KvSimulation implements SimLoad {
         faults.remove(Fault.WIPE);
         Operations operations = usual.operations();
         Set<Activity> activities = new HashSet<>(operations.activities());
-        activities.removeAll(
-                Set.of(Activity.RESTORES, Activity.WITNESSES, Activity.NO_FORWARDING, Activity.SLOW_SNAPSHOTS));
+        activities.removeAll(Set.of(
+                Activity.RESTORES,
+                Activity.WITNESSES,
+                Activity.NO_FORWARDING,
+                Activity.SLOW_SNAPSHOTS,
+                Activity.HOSTS,
+                Activity.MIXED_VERSIONS,
+                Activity.RECONFIGURATION,
+                Activity.PIPELINES));
+        activities.add(Activity.INCARNATIONS);
         return new FaultPlan(
                 usual.nodes(),
                 usual.timing(),
@@ -121,7 +156,8 @@ final class KvSimulation implements SimLoad {
 
     @Override
     public void start(Scheduler scheduler) {
-        load = new KvLoad(cluster, new SimTime(scheduler), chance, plan);
+        cluster.useTime(scheduler);
+        load = new KvLoad(cluster);
         load().start();
     }
 

@@ -7,11 +7,13 @@ import io.jangada.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the watches and leases of simulated clusters. {@code -Dkv.seed=SEED} runs one seed. */
+/** Checks the services of simulated clusters. {@code -Dkv.seed=SEED} runs one seed. */
 class KvSimulationTest {
     private static final int ENOUGH_FAILURES = 5;
 
@@ -19,12 +21,13 @@ class KvSimulationTest {
     private long events;
     private long resumes;
     private long expiredKeys;
+    private final Map<String, Long> checks = new TreeMap<>();
 
     @Test
     void firstSeeds() {
         Long seed = Long.getLong("kv.seed");
         if (seed == null) {
-            run(1, Seeds.count(10));
+            run(1, Seeds.count(30));
         } else {
             assertThat(KvSimulation.run(seed).violations()).isEmpty();
         }
@@ -32,14 +35,15 @@ class KvSimulationTest {
 
     @Test
     @Tag("long")
-    void twoThousandSeeds() {
-        run(Long.getLong("kv.from", 11), Long.getLong("kv.count", Seeds.count(2_000)));
+    void manyFreshSeeds() {
+        run(Long.getLong("kv.from", System.currentTimeMillis()), Long.getLong("kv.count", Seeds.count(5_000)));
     }
 
     @Test
     @Tag("slow")
     void plantedBugsAreFound() {
         assertThat(firstViolation(PlantedBug.FAST_LEASES)).contains("expired early");
+        assertThat(firstViolation(PlantedBug.ONE_GRACE)).contains("expired early");
         assertThat(firstViolation(PlantedBug.HASTY_PROGRESS))
                 .containsAnyOf("after a progress notification", "never received");
     }
@@ -60,6 +64,7 @@ class KvSimulationTest {
         KvSimulation.Outcome once = KvSimulation.run(7);
         KvSimulation.Outcome again = KvSimulation.run(7);
         assertThat(again.report().traceHash()).isEqualTo(once.report().traceHash());
+        assertThat(again.checks()).isEqualTo(once.checks());
         assertThat(again.history().writes()).isEqualTo(once.history().writes());
         assertThat(again.history().leaseCalls()).isEqualTo(once.history().leaseCalls());
     }
@@ -69,6 +74,7 @@ class KvSimulationTest {
         for (long seed = first; seed < first + count && failures.size() < ENOUGH_FAILURES; seed++) {
             KvSimulation.Outcome outcome = KvSimulation.run(seed);
             count(outcome.history());
+            outcome.checks().forEach((checker, judged) -> checks.merge(checker, judged, Long::sum));
             if (!outcome.violations().isEmpty()) {
                 failures.add("seed " + seed + " (" + outcome.report().plan() + "):\n"
                         + String.join("\n", outcome.violations()));
@@ -91,6 +97,10 @@ class KvSimulationTest {
         assertThat(events).as("events").isGreaterThan(100 * count);
         assertThat(resumes).as("resumed watches").isGreaterThan(5 * count);
         assertThat(expiredKeys).as("keys of ended leases").isGreaterThan(count);
+        for (String checker :
+                List.of("OneHolder", "NoAccessWithoutPermission", "NoStaleRefusal", "WholeState", "KeptHistory")) {
+            assertThat(checks.get(checker)).as(checker).isGreaterThan(10 * count);
+        }
     }
 
     private void count(History history) {

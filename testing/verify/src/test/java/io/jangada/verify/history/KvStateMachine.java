@@ -4,8 +4,6 @@ import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
-import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -34,15 +32,16 @@ final class KvStateMachine implements StateMachine<Long> {
 
     private final StateMachine<Long> simulated;
     private final KeyValueStore store;
+    private final Runnable afterBatch;
     private final Map<Long, KvResponse> responses = new HashMap<>();
 
-    KvStateMachine(StateMachine<Long> simulated, KeyValueStore store) {
+    KvStateMachine(StateMachine<Long> simulated, KeyValueStore store, Runnable afterBatch) {
+        this.afterBatch = afterBatch;
         this.simulated = simulated;
         this.store = store;
     }
 
-    static byte[] encode(KvRequest request) {
-        byte[] command = KvCommands.encode(request);
+    static byte[] mark(byte[] command) {
         byte[] marked = new byte[command.length + 1];
         marked[0] = MARKER;
         System.arraycopy(command, 0, marked, 1, command.length);
@@ -67,6 +66,7 @@ final class KvStateMachine implements StateMachine<Long> {
     public void batchApplied(long index, long term) {
         simulated.batchApplied(index, term);
         store.batchApplied(index, term);
+        afterBatch.run();
     }
 
     @Override

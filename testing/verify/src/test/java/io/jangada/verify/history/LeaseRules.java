@@ -22,18 +22,26 @@ final class LeaseRules {
 
     private final History history;
     private final Revisions revisions;
-    private final double clockDrift;
+    private final Clocks clocks;
     private final List<String> violations;
     /** The revision in which each lease has ended, or in which a client learned of its end. */
     private final Map<Long, Long> ends = new HashMap<>();
 
     private final Map<Long, Set<Bytes>> attached = new HashMap<>();
 
-    /** Creates the rules. {@code clockDrift} is the largest drift of a clock, as a fraction. */
-    LeaseRules(History history, Revisions revisions, double clockDrift, List<String> violations) {
+    /**
+     * The times of a cluster.
+     *
+     * @param drift the largest difference between the speed of a member's clock and that of the clients, as a fraction
+     * @param elections the times of the known elections, in order
+     * @param graceNanos the time after an election in which the owners can renew their leases
+     */
+    record Clocks(double drift, List<Long> elections, long graceNanos) {}
+
+    LeaseRules(History history, Revisions revisions, Clocks clocks, List<String> violations) {
         this.history = history;
         this.revisions = revisions;
-        this.clockDrift = clockDrift;
+        this.clocks = clocks;
         this.violations = violations;
     }
 
@@ -132,12 +140,25 @@ final class LeaseRules {
         }
         for (LeaseCall call : calls) {
             double age = (seenNanos - call.sentNanos()) / NANOS_PER_SECOND;
-            if (call.isAlive() && age < call.ttlSeconds() * (1 - clockDrift)) {
+            if (call.isAlive() && seenNanos < earliestEnd(call)) {
                 violations.add(String.format(
                         "lease %d expired early: %s %.3f s after the client had sent a %s that gave it %d s",
                         lease, how, age, call.kind() == Kind.GRANT ? "grant" : "renewal", call.ttlSeconds()));
                 return;
             }
         }
+    }
+
+    /** A lease that lives at an election gets the grace, until it is twelve seconds overdue. */
+    private double earliestEnd(LeaseCall call) {
+        double speed = 1 - clocks.drift();
+        double expiry = call.sentNanos() + call.ttlSeconds() * NANOS_PER_SECOND * speed;
+        double end = expiry;
+        for (long election : clocks.elections()) {
+            if (election < end) {
+                end = Math.max(end, election + clocks.graceNanos() * speed);
+            }
+        }
+        return Math.min(end, expiry + 12 * NANOS_PER_SECOND * speed);
     }
 }

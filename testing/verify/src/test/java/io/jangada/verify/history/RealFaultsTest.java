@@ -21,7 +21,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,17 +39,11 @@ final class RealFaultsTest {
         this.folder = folder;
     }
 
-    @Test
-    @Timeout(value = 300, unit = TimeUnit.SECONDS)
-    @Tag("slow")
-    void watchesAndLeasesSurviveFaults() {
-        run(1, Duration.ofSeconds(8));
-    }
-
+    /** The simulation has the same clients, but no threads and no RocksDB. */
     @RepeatedTest(10)
     @Tag("long")
     @Timeout(value = 300, unit = TimeUnit.SECONDS)
-    void watchesAndLeasesSurviveMoreFaults(RepetitionInfo repetition) {
+    void watchesAndLeasesSurviveFaults(RepetitionInfo repetition) {
         run(1 + repetition.getCurrentRepetition(), Duration.ofSeconds(30));
     }
 
