@@ -124,6 +124,20 @@ class MemberRulesTest {
     }
 
     @Test
+    void aLeaderForgetsTheLogOfAMemberThatIsAddedAgain() {
+        Core core = Core.settledLeader();
+        core.step(new Event.ChangeMembership(
+                1, MembershipChange.of(new MembershipStep.Remove(A)).forced()));
+        for (long index = 5; index <= 6; index++) {
+            core.sync();
+            core.receive(AppendResponse.matched(B, ME, 5, index));
+        }
+        core.step(new Event.ChangeMembership(2, MembershipChange.of(new MembershipStep.AddLearner(A, folder(0)))));
+        assertThat(core.raft.status().currentMembership().learners()).containsExactly(A);
+        assertThat(matchOfA(core)).isZero();
+    }
+
+    @Test
     void aLeaderForgetsTheLogOfAReplacedFolder() {
         Core core = Core.settledLeader();
         core.step(new Event.PeerConnected(A, 12, true));

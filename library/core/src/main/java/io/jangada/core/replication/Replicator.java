@@ -76,10 +76,12 @@ public final class Replicator {
     public void membershipChanged(MembershipAt latest, long nowNanos) {
         addPeers(latest.membership());
         for (Peer peer : peers) {
-            if (latest.membership().isMember(peer.id())) {
-                peer.setMember();
-            } else {
+            if (!latest.membership().isMember(peer.id())) {
                 peer.setRemoved(latest.index(), nowNanos + 2 * timing.electionTimeoutMaxNanos());
+            } else if (peer.isRemoved()) {
+                // It may return with an empty folder, for which its earlier acknowledgements prove nothing.
+                peer.setMember();
+                forget(peer.id());
             }
         }
     }
