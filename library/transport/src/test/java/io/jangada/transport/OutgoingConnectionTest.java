@@ -3,6 +3,7 @@ package io.jangada.transport;
 import static io.jangada.transport.Net.N1;
 import static io.jangada.transport.Net.N2;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
@@ -230,9 +231,11 @@ class OutgoingConnectionTest {
      * On a slow link, one large message can take longer than the timeout for a dead peer. The connection must stay open
      * while bytes are accepted.
      */
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("slow")
-    void aPeerThatReadsSlowlyKeepsItsConnection() throws Exception {
+    void aPeerThatReadsSlowlyKeepsItsConnection(boolean epoll) throws Exception {
+        assumeTrue(!epoll || NetThreads.epollAvailable());
         int size = 16 << 20;
         server.setReceiveBufferSize(16 << 10);
         Message large = new AppendRequest(N1, N2, 1, 0, 0, List.of(Entry.command(1, 1, new byte[size])), 0);
@@ -240,14 +243,15 @@ class OutgoingConnectionTest {
         try (TcpTransport node = start(
                         TransportTiming.ofMillis(30_000, 10, 50, 2_000),
                         new TransportLimits(2 * size, 4L * size, 8),
-                        false);
+                        epoll);
                 RawPeer peer = accept()) {
             peer.send(GreetingAnswer.accepted(0).encode());
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             node.send(GroupId.FIRST, large);
             node.send(GroupId.FIRST, large);
-            int piece = 192 << 10;
-            CountDownLatch left = new CountDownLatch(2 * size / piece);
+            // With epoll, the link may need more than the timeout for the buffer of the kernel.
+            int piece = (epoll ? 16 : 192) << 10;
+            CountDownLatch left = new CountDownLatch(170);
             Future<?> reading = reader.scheduleAtFixedRate(
                     () -> {
                         try {

@@ -115,6 +115,9 @@ final class NodeRunners {
             world.stats().fault(fault);
             long nanos = chance.exponential(mean);
             pause.delay(nanos);
+            if (fault == Fault.SLOW_APPLY) {
+                pause.pausedFor(nanos);
+            }
             return nanos;
         }
 

@@ -9,8 +9,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.BarrierPromises;
 import io.jangada.testkit.check.Digest;
 import io.jangada.testkit.check.SafetyViolation;
-import io.jangada.testkit.sim.Fault;
-import io.jangada.testkit.sim.FaultPlan;
 import io.jangada.testkit.sim.Machine;
 import io.jangada.testkit.sim.SimProcess;
 import io.jangada.testkit.sim.state.SimStateMachine;
@@ -157,7 +155,7 @@ public final class ObservedProcess implements SimProcess {
     }
 
     /**
-     * Requires that a future ends: by the end of the simulation, and by its timeout if no fault can delay the node.
+     * Requires that a future ends: by the end of the simulation, and by its timeout or the end of a pause.
      *
      * @param timeout null if the call has none
      */
@@ -168,18 +166,26 @@ public final class ObservedProcess implements SimProcess {
             open.remove(call);
             trace(call + " " + (failure == null ? "ok" : SimClients.nameOf(failure)));
         });
-        FaultPlan plan = world.plan();
-        if (timeout != null
-                && !plan.has(Fault.PAUSE)
-                && !plan.has(Fault.PAUSE_IN_TURN)
-                && !plan.has(Fault.SLOW_APPLY)) {
-            long driftNanos = timeout.toNanos() / 500_000 * plan.clockDriftPpm();
-            world.scheduler().after(timeout.toNanos() + driftNanos + DEADLINE_MARGIN_NANOS, () -> {
-                if (!future.isDone() && isAlive()) {
-                    report("Deadlines", "has not ended " + call + " after its timeout of " + timeout);
-                }
-            });
+        if (timeout != null) {
+            long driftNanos = timeout.toNanos() / 500_000 * world.plan().clockDriftPpm();
+            requireEnd(
+                    call + " after its timeout of " + timeout,
+                    future,
+                    timeout.toNanos() + driftNanos + DEADLINE_MARGIN_NANOS);
         }
+    }
+
+    private void requireEnd(String call, CompletableFuture<?> future, long afterNanos) {
+        world.scheduler().after(afterNanos, () -> {
+            if (future.isDone() || !isAlive()) {
+                return;
+            }
+            if (host.wasPausedWithin(DEADLINE_MARGIN_NANOS)) {
+                requireEnd(call, future, DEADLINE_MARGIN_NANOS);
+            } else {
+                report("Deadlines", "has not ended " + call);
+            }
+        });
     }
 
     /** Returns a call whose future has not ended; null if there is none. */

@@ -105,6 +105,10 @@ public final class SimNode {
         return runners != null && runners.pause().isInTurn();
     }
 
+    boolean wasPausedWithin(long nanos) {
+        return runners != null && runners.pause().wasPausedWithin(nanos);
+    }
+
     /** Returns whether this node has lost its data once. After a restart, it has another incarnation. */
     public boolean isWiped() {
         return wiped;

@@ -41,6 +41,7 @@ public final class Pause {
     private boolean threadPaused;
     private boolean journalHeld;
     private long delayedUntilNanos;
+    private long endedNanos;
 
     public Pause(SimWorld world) {
         this.world = world;
@@ -64,6 +65,7 @@ public final class Pause {
 
     /** Ends the pause, or cancels a planned one. */
     public void end() {
+        pausedFor(0);
         delay(0);
         plannedPart = null;
         processPaused = false;
@@ -87,6 +89,16 @@ public final class Pause {
             delay(0);
         }
         return delayedUntilNanos;
+    }
+
+    /** Records that a thread gets no turn for this time from now. */
+    public void pausedFor(long nanos) {
+        endedNanos = Math.max(endedNanos, world.scheduler().now() + nanos);
+    }
+
+    /** Returns whether a thread was paused within this time before now. */
+    public boolean wasPausedWithin(long nanos) {
+        return processPaused || openTurns > 0 || world.scheduler().now() - endedNanos < nanos;
     }
 
     /** Returns whether the whole process is paused. */
