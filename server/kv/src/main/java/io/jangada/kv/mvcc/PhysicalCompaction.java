@@ -175,7 +175,7 @@ public final class PhysicalCompaction {
 
         StoppedException() {
             super("the compaction did not finish, because the key-value store was closed or its"
-                    + " state was replaced by a" + " snapshot. Repeat the request");
+                    + " state was replaced by a snapshot. Repeat the request");
         }
     }
 

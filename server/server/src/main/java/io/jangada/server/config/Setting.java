@@ -127,7 +127,7 @@ public enum Setting {
             "strict-auth",
             "true|false",
             "false",
-            "Whether members, status and alarms need a user, and the list of leases root," + " as in etcd 3.7."),
+            "Whether members, status and alarms need a user, and the list of leases root, as in etcd 3.7."),
     PEER_CERT_FILE(
             "peer-cert-file",
             "FILE",

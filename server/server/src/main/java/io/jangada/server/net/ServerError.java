@@ -20,10 +20,10 @@ public enum ServerError {
             "etcdserver: this member is restoring a snapshot. Use another member, or repeat later"),
     REBUILDING(
             Status.Code.UNAVAILABLE,
-            "etcdserver: this member has not caught up since its start. Use another " + "member, or repeat later"),
+            "etcdserver: this member has not caught up since its start. Use another member, or repeat later"),
     LEFT_THE_LINE(
             Status.Code.UNAVAILABLE,
-            "etcdserver: another call has deleted the key of this lease during the wait. " + "Repeat the call"),
+            "etcdserver: another call has deleted the key of this lease during the wait. Repeat the call"),
     WATCH_INTERRUPTED(
             Status.Code.UNAVAILABLE, "etcdserver: the events of a revision changed while they were sent. Watch again"),
     TIMED_OUT(Status.Code.UNAVAILABLE, "etcdserver: request timed out"),

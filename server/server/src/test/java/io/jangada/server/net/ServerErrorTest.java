@@ -60,11 +60,11 @@ class ServerErrorTest {
                         + " later");
         table.put(
                 ServerError.REBUILDING,
-                "UNAVAILABLE etcdserver: this member has not caught up since its start. Use " + "another member, or"
+                "UNAVAILABLE etcdserver: this member has not caught up since its start. Use another member, or"
                         + " repeat later");
         table.put(
                 ServerError.LEFT_THE_LINE,
-                "UNAVAILABLE etcdserver: another call has deleted the key of this lease " + "during the wait. Repeat"
+                "UNAVAILABLE etcdserver: another call has deleted the key of this lease during the wait. Repeat"
                         + " the call");
         table.put(ServerError.INDEX_FULL, "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded");
         table.put(
