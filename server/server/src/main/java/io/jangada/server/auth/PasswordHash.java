@@ -76,6 +76,14 @@ public final class PasswordHash {
         return ALGORITHM + "$" + rounds + "$" + base64.encodeToString(salt) + "$" + base64.encodeToString(hash);
     }
 
+    /** Returns a hash that no password has, with the algorithm and the cost of this valid one. */
+    static String decoyOf(String hash) {
+        String[] parts = hash.split("\\$", -1);
+        return isBcrypt(hash)
+                ? "$2a$" + parts[2] + "$" + ".".repeat(53)
+                : text(Integer.parseInt(parts[1]), new byte[SALT_BYTES], new byte[HASH_BYTES]);
+    }
+
     /** Returns whether the password has this hash. */
     static boolean matches(String password, String hash) {
         if (isBcrypt(hash)) {

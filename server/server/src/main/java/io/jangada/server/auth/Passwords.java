@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Hashes and checks passwords on threads of its own, because that takes long. Attempts to guess passwords are limited,
@@ -76,12 +77,9 @@ public final class Passwords {
      */
     CompletableFuture<?> check(String name, String password, AuthState state, LoginConnection connection) {
         User user = state.users().get(name);
-        // The two algorithms differ in time, so a missing hash imitates that of root.
-        User root = state.users().get("root");
-        boolean bcrypt = root == null || root.passwordHash().isEmpty() || PasswordHash.isBcrypt(root.passwordHash());
-        String hash = user == null || user.passwordHash().isEmpty() ? ofNoPassword(bcrypt) : user.passwordHash();
-        return new Check(user == null ? ofOtherNames : ofUsers, connection.sourceOf(name), password, hash, connection)
-                .start();
+        String hash = user == null || user.passwordHash().isEmpty() ? ofNoPassword(true) : user.passwordHash();
+        LoginLimit limit = user == null ? ofOtherNames : ofUsers;
+        return new Check(limit, connection.sourceOf(name), password, hash, state, connection).start();
     }
 
     /** One login. */
@@ -90,15 +88,23 @@ public final class Passwords {
         private final TextDigest source;
         private final String password;
         private final String hash;
+        private final AuthState state;
         private final LoginConnection connection;
         /** True while the client can know that its password is no recent one, but the limit has not counted that. */
         private final AtomicBoolean uncounted = new AtomicBoolean();
 
-        Check(LoginLimit limit, TextDigest source, String password, String hash, LoginConnection connection) {
+        Check(
+                LoginLimit limit,
+                TextDigest source,
+                String password,
+                String hash,
+                AuthState state,
+                LoginConnection connection) {
             this.limit = limit;
             this.source = source;
             this.password = password;
             this.hash = hash;
+            this.state = state;
             this.connection = connection;
         }
 
@@ -146,11 +152,26 @@ public final class Passwords {
             boolean matches = matcher.test(password, hash) && !isEmpty(password);
             limit.record(source, matches);
             if (!matches) {
+                compareWithOtherCosts();
                 throw rejection(ServerError.AUTH_FAILED);
             }
             recent.add(hash, password);
             connection.record(source, true);
             return true;
+        }
+
+        /** A failed login computes one hash of each cost in use, so its duration does not depend on the name. */
+        private void compareWithOtherCosts() {
+            Stream.concat(
+                            Stream.of(hash, ofNoPassword(true)),
+                            state.users().values().stream().map(User::passwordHash))
+                    .filter(PasswordHash::isValid)
+                    .map(PasswordHash::decoyOf)
+                    .distinct()
+                    .skip(1)
+                    .forEach(decoy -> {
+                        boolean unused = matcher.test(password, decoy);
+                    });
         }
 
         private ServerException rejection(ServerError error) {

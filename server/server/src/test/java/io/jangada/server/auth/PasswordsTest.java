@@ -31,6 +31,9 @@ class PasswordsTest {
             new TreeMap<>(),
             new TreeMap<>());
 
+    /** The number of different costs among the hashes of {@link #STATE}. */
+    private static final int COSTS = 2;
+
     /** The hashes with which passwords were compared. */
     private final Queue<String> compared = new ConcurrentLinkedQueue<>();
 
@@ -81,16 +84,19 @@ class PasswordsTest {
     void aFailedLoginNeedsTheSameWorkForEachName(boolean bcrypt) {
         TreeMap<String, User> users = new TreeMap<>(STATE.users());
         users.put("root", new User("root", PasswordHash.of("pw", bcrypt), 1, List.of()));
+        users.put("costly", new User("costly", "$2y$05$" + ".".repeat(53), 1, List.of()));
         AuthState state = new AuthState(STATE.settings(), users, new TreeMap<>(), new TreeMap<>());
-        for (String user : List.of("root", "robot", "missing")) {
+
+        for (String user : List.of("root", "alice", "open", "costly", "robot", "missing")) {
+            compared.clear();
             CompletableFuture<?> login = passwords.check(user, "wrong", state, connection);
             runThreads();
             assertThatThrownBy(login::join).hasMessageContaining(ServerError.AUTH_FAILED.text());
+            assertThat(compared)
+                    .as(user)
+                    .extracting(hash -> cost(hash).replace("$2y", "$2a"))
+                    .containsExactlyInAnyOrder("$2a$04", "$2a$05", "pbkdf2-sha256$5000");
         }
-        assertThat(compared)
-                .hasSize(3)
-                .extracting(PasswordsTest::cost)
-                .containsOnly(bcrypt ? "$2a$04" : "pbkdf2-sha256$5000");
     }
 
     @Test
@@ -99,7 +105,7 @@ class PasswordsTest {
         login("alice", "pw", connection);
         assertThat(compared).hasSize(1);
         fail("alice");
-        assertThat(compared).hasSize(2);
+        assertThat(compared).hasSize(1 + COSTS);
     }
 
     @Test
@@ -132,7 +138,7 @@ class PasswordsTest {
         runThreads();
         assertThat(guesses).allMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(lucky).isCompletedExceptionally();
-        assertThat(compared).hasSize(11);
+        assertThat(compared).hasSize(1 + 10 * COSTS);
     }
 
     @Test
