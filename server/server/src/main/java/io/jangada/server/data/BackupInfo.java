@@ -40,20 +40,20 @@ public record BackupInfo(
      * @throws IOException if the backup is invalid; the message contains the file and the offset
      */
     public static BackupInfo read(InputStream source, String file) throws IOException {
-        return read(source, file, (header, content, sum) -> StateSummary.read(content, sum));
+        return read(source, file, (header, content, sum) -> summarize(content, content, file, sum));
     }
 
     /** Reads a backup like {@link #read(InputStream, String)} and passes its records to the receiver. */
     static BackupInfo readRecords(InputStream source, String file, BiConsumer<byte[], byte[]> receiver)
             throws IOException {
-        return read(source, file, (header, content, sum) -> StateSummary.read(content, sum.andThen(receiver)));
+        return read(source, file, (header, content, sum) -> summarize(content, content, file, sum.andThen(receiver)));
     }
 
     /** Reads a backup like {@link #read(InputStream, String)} and passes the state in it to the target. */
     public static BackupInfo restore(InputStream source, String file, Target target) throws IOException {
         return read(source, file, (header, content, sum) -> {
             AtomicReference<@Nullable StateSummary> summary = new AtomicReference<>();
-            target.take(header, out -> summary.set(StateSummary.read(new CopyingStream(content, out), sum)));
+            target.take(header, out -> summary.set(summarize(content, new CopyingStream(content, out), file, sum)));
             StateSummary read = summary.get();
             if (read == null) {
                 throw new IllegalStateException("the target has not read the state in " + file);
@@ -70,22 +70,14 @@ public record BackupInfo(
 
     @FunctionalInterface
     private interface Reading {
-        StateSummary read(BackupHeader header, InputStream content, BiConsumer<byte[], byte[]> sum) throws IOException;
+        StateSummary read(BackupHeader header, BackupReader content, BiConsumer<byte[], byte[]> sum) throws IOException;
     }
 
     private static BackupInfo read(InputStream source, String file, Reading reading) throws IOException {
         BackupReader reader = new BackupReader(source, file);
         BackupHeader header = reader.header();
         MemoryNeed.Sum memory = new MemoryNeed.Sum();
-        StateSummary state;
-        try {
-            state = reading.read(header, reader, memory::add);
-        } catch (BackupFormatException | BrokenTransferException | CopyingStream.WriteException e) {
-            throw e;
-        } catch (IOException e) {
-            throw new IOException(
-                    "cannot read the backup " + file + " near offset " + reader.position() + ": " + e.getMessage(), e);
-        }
+        StateSummary state = reading.read(header, reader, memory::add);
         if (state.appliedIndex() != header.index()
                 || state.appliedTerm() != header.term()
                 || state.revision() != header.revision()) {
@@ -103,5 +95,18 @@ public record BackupInfo(
                 Format.JANGADA,
                 List.of(),
                 memory.result());
+    }
+
+    /** Reads the state. Only these failures name the backup as their cause, and not those of a target. */
+    private static StateSummary summarize(
+            BackupReader reader, InputStream content, String file, BiConsumer<byte[], byte[]> sum) throws IOException {
+        try {
+            return StateSummary.read(content, sum);
+        } catch (BackupFormatException | BrokenTransferException | CopyingStream.WriteException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot read the backup " + file + " near offset " + reader.position() + ": " + e.getMessage(), e);
+        }
     }
 }

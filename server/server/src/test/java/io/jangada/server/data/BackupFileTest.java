@@ -67,6 +67,22 @@ class BackupFileTest {
                 .hasMessage("cannot write the backup: No space left on device");
     }
 
+    @Test
+    void aFailureOfTheTargetBeforeOrAfterTheCopyDoesNotBlameTheBackup() {
+        IOException full = new IOException("No space left on device");
+        for (boolean copies : new boolean[] {false, true}) {
+            BackupInfo.Target target = (header, state) -> {
+                if (copies) {
+                    state.writeTo(OutputStream.nullOutputStream());
+                }
+                throw full;
+            };
+            assertThatThrownBy(() ->
+                            BackupInfo.restore(new ByteArrayInputStream(SampleBackup.ofKeys(1)), "source", target))
+                    .isSameAs(full);
+        }
+    }
+
     /**
      * This file was written by the first release with format version 1. All later releases must be able to read it. Add
      * files for later versions next to it.
