@@ -6,12 +6,9 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.model.NodeId;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.cluster.DamageWatch;
-import io.jangada.server.config.StartException;
 import io.jangada.server.data.ServerData;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +30,6 @@ import org.slf4j.LoggerFactory;
 final class DamageRepair {
     private static final Logger LOG = LoggerFactory.getLogger(DamageRepair.class);
 
-    private static final int MAX_REPAIRS_PER_HOUR = 3;
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(100);
@@ -41,9 +37,6 @@ final class DamageRepair {
     private final JangadaServer server;
     private final ServerData data;
     private final CountDownLatch stopped = new CountDownLatch(1);
-
-    /** The times of the repairs in the last hour. Only one repair runs at a time. */
-    private final Deque<Long> recentNanos = new ArrayDeque<>();
 
     DamageRepair(JangadaServer server, ServerData data) {
         this.server = server;
@@ -89,7 +82,6 @@ final class DamageRepair {
         if (isStopped()) {
             return null;
         }
-        count(damage);
         Backend restarted = server.replaceStore(damage);
         return restarted != null && awaitState(restarted) ? restarted : null;
     }
@@ -123,18 +115,6 @@ final class DamageRepair {
         return raft.leads()
                 ? succeeds(node.transferLeadership(NodeId.NONE, TRANSFER_TIMEOUT))
                 : !raft.leader().isNone();
-    }
-
-    /** Counts a repair, and refuses it if the disk keeps damaging files. */
-    private void count(String damage) {
-        long now = System.nanoTime();
-        recentNanos.removeIf(nanos -> now - nanos > TimeUnit.HOURS.toNanos(1));
-        if (recentNanos.size() == MAX_REPAIRS_PER_HOUR) {
-            throw new StartException(damage + ". The store was already repaired " + MAX_REPAIRS_PER_HOUR
-                    + " times in the last hour, so the disk is probably failing. Replace the disk, and then this member"
-                    + " (jangada member replace)");
-        }
-        recentNanos.add(now);
     }
 
     /** Waits until the store is up to date or damaged again. Returns false if the server stops or its node fails. */

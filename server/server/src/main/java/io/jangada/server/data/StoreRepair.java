@@ -6,7 +6,6 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.DamagedStoreException;
-import io.jangada.kv.engine.StoreDamage;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.StartException;
 import io.jangada.storage.ForcedMembership;
@@ -45,7 +44,7 @@ final class StoreRepair {
             return KeyValueStore.onDisk(folder.store());
         } catch (DamagedStoreException e) {
             String source = source(e);
-            Path aside = StoreDamage.setAside(folder.store());
+            Path aside = DamagedStores.add(folder.store(), e);
             LOG.warn(
                     "{}. The damaged data was moved to {}; delete that folder if you do not need it. This member gets"
                             + " its state from {}",
