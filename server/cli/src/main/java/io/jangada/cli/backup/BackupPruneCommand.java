@@ -9,7 +9,11 @@ import io.jangada.cli.output.ProgressLines;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.VersionText;
 import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.GoDuration;
+import io.jangada.server.config.Setting;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,15 +43,25 @@ public final class BackupPruneCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Delete it. Without this option, the command only describes the timeline.")
     private boolean confirmed;
 
+    @Option(
+            names = "--backup-interval",
+            paramLabel = "TIME",
+            description = "That of the timeline's cluster, which must write nothing for three intervals. Default: 10s.")
+    private String interval = Setting.BACKUP_INTERVAL.defaultText();
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         if (options.timelineName().isEmpty()) {
             throw new ConfigException(
                     "The timeline is missing. Add --timeline; 'jangada backup list' shows the names.");
         }
+        Duration pause = GoDuration.withDays(interval)
+                .filter(time -> time.toMillis() > 0)
+                .orElseThrow(() ->
+                        new ConfigException("Cannot use --backup-interval " + interval + ". Use a time such as 10s."));
         try (BackupArchive archive = options.open(url);
                 ObjectStore objects = archive.url().open(DiskRoom.ANY)) {
             ArchiveTimeline timeline = archive.named(options.timelineName());
@@ -66,11 +80,29 @@ public final class BackupPruneCommand implements Callable<Integer> {
             if (!confirmed) {
                 throw new ArchiveException("nothing was deleted. Add --yes to delete " + text);
             }
+            requireStopped(timeline, pause);
             timeline.delete(objects, new ProgressLines(spec.commandLine().getErr()));
             spec.commandLine().getOut().println("Deleted " + text + ".");
             return ExitCode.OK;
         } catch (IOException e) {
             throw ArchiveSession.failure(e);
+        }
+    }
+
+    /** A running cluster moves the end of its timeline in each interval, even if it is idle or its clock is wrong. */
+    private void requireStopped(ArchiveTimeline timeline, Duration pause) throws IOException, InterruptedException {
+        spec.commandLine()
+                .getErr()
+                .println("Checking for 3 times " + interval + " (--backup-interval) that its cluster has stopped.");
+        for (int i = 0; i < 3; i++) {
+            Thread.sleep(pause.toMillis());
+            try (BackupArchive later = options.open(url)) {
+                if (!Objects.equals(
+                        timeline.end(), later.named(timeline.name().toString()).end())) {
+                    throw new ArchiveException("cannot delete the timeline " + timeline.name()
+                            + ": its cluster still writes to it. Stop that cluster, or name another timeline");
+                }
+            }
         }
     }
 }

@@ -247,23 +247,48 @@ final class ArchiveCommandsTest {
         assertThat(succeed("snapshot", "restore", url(), "--revision=6", data))
                 .contains("starts at revision 2000000006");
 
-        List<String> names = Pattern.compile("Timeline (\\S+):")
-                .matcher(succeed("backup", "list", url()))
-                .results()
-                .map(found -> "--timeline=" + found.group(1))
-                .toList();
+        List<String> names = timelineOptions();
         assertThat(LocalCommand.run("backup", "prune", url(), names.get(0), "--yes")
                         .output())
                 .contains("it has the newest moment");
         for (String ofCopy : names.subList(1, names.size())) {
             assertThat(LocalCommand.run("backup", "prune", url(), ofCopy).output())
                     .contains("Add --yes");
-            succeed("backup", "prune", url(), ofCopy, "--yes");
+            succeed("backup", "prune", url(), ofCopy, "--yes", "--backup-interval=200ms");
         }
         assertThat(LocalCommand.run("backup", "prune", url(), names.get(0), "--yes")
                         .output())
                 .contains("no other one has a latest moment");
         assertThat(restore("fourth")).contains("Restored revision 6 ");
+    }
+
+    @Test
+    void pruneKeepsTheTimelinesOfTwoIdleClusters() throws IOException {
+        try (RealCluster one = RealCluster.start(1, 0, Files.createDirectory(folder.resolve("one")), archiveFlags());
+                RealCluster two =
+                        RealCluster.start(1, 0, Files.createDirectory(folder.resolve("two")), archiveFlags())) {
+            awaitArchived(one);
+            awaitArchived(two);
+
+            Waiting.until(
+                    "the refusal for a timeline without the newest moment",
+                    LIMIT,
+                    () -> timelineOptions().stream().anyMatch(timeline -> {
+                        ChildProcess.Finished prune =
+                                LocalCommand.run("backup", "prune", url(), timeline, "--yes", "--backup-interval=5s");
+                        assertThat(prune.exitCode()).as(prune.output()).isOne();
+                        return prune.output().contains("its cluster still writes");
+                    }),
+                    one::logs);
+        }
+    }
+
+    private List<String> timelineOptions() {
+        return Pattern.compile("Timeline (\\S+):")
+                .matcher(succeed("backup", "list", url()))
+                .results()
+                .map(found -> "--timeline=" + found.group(1))
+                .toList();
     }
 
     private String restore(String name) {
