@@ -94,7 +94,7 @@ final class MemberCommand extends CommandGroup {
                 out().println(MemberJson.change(response));
             } else {
                 String role = learner ? "it is a learner until you promote it" : "it votes when it has caught up";
-                NewMemberOptions.report(request, response, role, hasCertificate())
+                NewMemberOptions.report(request, response, role, hasCertificate(), List.of())
                         .forEach(out()::println);
             }
             return ExitCode.OK;
@@ -102,7 +102,10 @@ final class MemberCommand extends CommandGroup {
     }
 
     /** {@code jangada member replace}. */
-    @Command(name = "replace", description = "Adds a member that replaces another one when it has caught up.")
+    @Command(
+            name = "replace",
+            description = "Adds a member that replaces another one when it has caught up."
+                    + " With the same peer URL, the old member is removed at once.")
     static final class MemberReplaceCommand extends ClientCommand {
         @Parameters(index = "0", paramLabel = "OLD", description = "Name or ID of the member to replace.")
         private String old = "";
@@ -124,8 +127,16 @@ final class MemberCommand extends CommandGroup {
             if (isJson()) {
                 out().println(MemberJson.change(response));
             } else {
-                String role = "it replaces " + AdminClient.nameOf(replaced) + " when it has caught up";
-                NewMemberOptions.report(request, response, role, hasCertificate())
+                boolean removed = response.getMembership().getMembersList().stream()
+                        .noneMatch(member -> member.getId() == replaced.getId());
+                if (removed) {
+                    out().println("The previous member " + AdminClient.nameOf(replaced)
+                            + " has been removed, because the new one has its peer URL.");
+                }
+                String role = (removed ? "it votes" : "it replaces " + AdminClient.nameOf(replaced))
+                        + " when it has caught up";
+                List<String> freedUrls = removed ? replaced.getClientUrlsList() : List.of();
+                NewMemberOptions.report(request, response, role, hasCertificate(), freedUrls)
                         .forEach(out()::println);
             }
             return ExitCode.OK;

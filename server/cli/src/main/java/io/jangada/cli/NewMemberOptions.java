@@ -6,10 +6,15 @@ import io.jangada.etcd.admin.ChangeResponse;
 import io.jangada.etcd.admin.MemberState;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.net.PortCheck;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options of {@code member add} and {@code member replace}, and the start command that both print. */
@@ -49,9 +54,14 @@ final class NewMemberOptions {
      *
      * @param role what the new member does, as the end of a sentence
      * @param clientCertificates whether the clients of this cluster have certificates
+     * @param freedUrls the client URLs of a removed member with the same peer URL
      */
     static List<String> report(
-            ChangeRequest request, ChangeResponse response, String role, boolean clientCertificates) {
+            ChangeRequest request,
+            ChangeResponse response,
+            String role,
+            boolean clientCertificates,
+            List<String> freedUrls) {
         String name = request.getName();
         HttpUrl peer = HttpUrl.parse(request.getPeerUrls(0));
         List<MemberState> others = response.getMembership().getMembersList().stream()
@@ -63,10 +73,16 @@ final class NewMemberOptions {
                 .filter(url -> !url.isSocket())
                 .max(Comparator.comparing(HttpUrl::secure))
                 .orElse(peer);
+        Set<String> used = usedAddresses(response, client);
+        HttpUrl own = freedUrls.stream()
+                .map(HttpUrl::parse)
+                .filter(url -> url.host().equals(peer.host()) && url.secure() == client.secure())
+                .findFirst()
+                .orElseGet(() -> clientUrl(peer, client, used));
         List<String> flags = new ArrayList<>();
         flags.add("  jangada server --name " + name + " --initial-cluster-state existing");
         flags.add("--initial-cluster " + initialCluster(request, others));
-        flags.add("--listen-peer-urls " + peer + " --listen-client-urls " + clientUrl(peer, client));
+        flags.add("--listen-peer-urls " + peer + " --listen-client-urls " + own);
         String files = "certs/" + name;
         if (peer.secure()) {
             flags.add("--peer-cert-file " + files + ".crt --peer-key-file " + files
@@ -91,16 +107,38 @@ final class NewMemberOptions {
         return lines;
     }
 
-    /**
-     * Returns a URL with the port of the other members. On their machine, it has the port before the peer port, or is a
-     * socket next to the one for peers.
-     */
-    private static HttpUrl clientUrl(HttpUrl peer, HttpUrl otherClient) {
+    /** Returns the addresses of all members, and those that were probably suggested for unstarted ones. */
+    private static Set<String> usedAddresses(ChangeResponse response, HttpUrl otherClient) {
+        List<MemberState> members = response.getMembership().getMembersList();
+        Set<String> used = new HashSet<>();
+        members.stream()
+                .flatMap(
+                        member -> Stream.concat(member.getPeerUrlsList().stream(), member.getClientUrlsList().stream()))
+                .forEach(url -> used.add(addressOf(HttpUrl.parse(url))));
+        members.stream()
+                .filter(member -> member.getClientUrlsCount() == 0 && member.getId() != response.getId())
+                .map(member -> HttpUrl.parse(member.getPeerUrls(0)))
+                .sorted(Comparator.comparingInt(HttpUrl::port))
+                .forEach(peer -> used.add(addressOf(clientUrl(peer, otherClient, used))));
+        return used;
+    }
+
+    private static String addressOf(HttpUrl url) {
+        return url.address().replace("localhost", "127.0.0.1");
+    }
+
+    /** Returns a URL with the port of the other members, or else a free port or a socket next to the one for peers. */
+    private static HttpUrl clientUrl(HttpUrl peer, HttpUrl otherClient, Set<String> used) {
         if (peer.isSocket()) {
             return new HttpUrl(otherClient.secure(), peer.host() + ".clients", peer.port());
         }
-        boolean taken = otherClient.host().equals(peer.host()) || otherClient.port() == peer.port();
-        return new HttpUrl(otherClient.secure(), peer.host(), taken ? peer.port() - 1 : otherClient.port());
+        boolean isLocal = PortCheck.problem(new HttpUrl(peer.host(), 0), "").isEmpty();
+        return IntStream.concat(IntStream.of(otherClient.port()), IntStream.range(Math.max(1, peer.port() - 1), 65_536))
+                .mapToObj(port -> new HttpUrl(otherClient.secure(), peer.host(), port))
+                .filter(url -> !used.contains(addressOf(url)))
+                .filter(url -> !isLocal || PortCheck.problem(url, "").isEmpty())
+                .findFirst()
+                .orElse(otherClient);
     }
 
     /** Lists a replaced member by its ID if it has the name of the new one. */

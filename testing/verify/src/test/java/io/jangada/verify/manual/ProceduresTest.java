@@ -328,7 +328,7 @@ final class ProceduresTest {
                 .filter(line -> line.contains("jangada server"))
                 .findFirst()
                 .orElseThrow();
-        // On one machine, the printed port for clients can be in use.
+        // The other commands expect the usual port for clients, which differs from the printed one on one machine.
         String command = printed.replaceAll("(--listen-client-urls https://)\\S+", "$110.0.0." + machine + ":2379");
         machines.run(machine, command + " --data-dir /var/lib/jangada");
         machines.awaitServing();
