@@ -275,8 +275,7 @@ final class MemberDirectory {
             if (known != incarnation) {
                 return "node " + node + " has incarnation " + Long.toHexString(incarnation)
                         + ", but the membership contains incarnation " + Long.toHexString(known)
-                        + ": the data folder of this member was wiped or replaced. Remove the member and add it again"
-                        + " as a new one";
+                        + ": the data folder of this member was wiped or replaced. Replace the member by a new one";
             }
         }
         return null;

@@ -76,8 +76,7 @@ class IncarnationTest {
                 log.awaitAny("WARN cannot connect to node 1", "refused with reason 7: " + text);
                 log.awaitAny("WARN cannot connect to node 2", text);
                 log.awaitAny(
-                        "ERROR node 1 refuses this node because of its incarnation",
-                        "Remove the member and add it again as a new one");
+                        "ERROR node 1 refuses this node because of its incarnation", "Replace the member by a new one");
                 Message vote = new HeartbeatRequest(N2, N1, 1, 1, 0);
                 wiped.send(GROUP, vote);
                 assertThat(wiped.stats().droppedNotConnected()).isEqualTo(1);

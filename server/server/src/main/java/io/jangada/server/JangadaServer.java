@@ -293,10 +293,10 @@ public final class JangadaServer implements AutoCloseable {
             LOG.error(
                     "member {} stops: the other members reject it, because its data folder {} is not the one that it"
                             + " had before. The disk was erased or replaced, so votes and entries of this member are"
-                            + " lost. Remove it from the cluster (jangada member remove), delete the folder, add it"
-                            + " again (jangada member add), and start it as that command prints. ({})",
+                            + " lost. {}. ({})",
                     config.name(),
                     data.place(),
+                    StatusLog.adviceAfterErasure(config),
                     why);
             events.removed();
         }
@@ -317,7 +317,7 @@ public final class JangadaServer implements AutoCloseable {
         Identity identity = requireNonNull(nodes).identity();
         ClusterView clusterView = new ClusterView(
                 identity.cluster(), identity.self(), () -> node.status().raft().membership());
-        node.onStatusChange(new StatusLog(clusterView, events)::changed);
+        node.onStatusChange(new StatusLog(config, clusterView, events)::changed);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests =
                 new ClusterRequests<>(node, watch, config.limits().maxPendingRequests(), Clock.SYSTEM);

@@ -15,6 +15,8 @@
   <logger name="software.amazon" level="OFF"/>
   <!-- Changes of role and leader are logged by StatusLog, with the members' names. -->
   <logger name="io.jangada.node.loop.NodeLoop" level="WARN"/>
+  <!-- Its advice is for users of the library. StatusLog names the commands of the server. -->
+  <logger name="io.jangada.node.loop.LoopReports.Rejection" level="OFF"/>
   <root level="${jangada.log.level:-ERROR}">
     <appender-ref ref="STDERR"/>
   </root>

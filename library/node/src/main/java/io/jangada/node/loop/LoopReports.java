@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
 public final class LoopReports {
     private static final Logger LOG = LoggerFactory.getLogger(LoopReports.class);
 
+    /** A program that gives its own advice for a rejected node disables this logger. */
+    private static final Logger REJECTION = LoggerFactory.getLogger(LoopReports.class.getName() + ".Rejection");
+
     private final Observers observers;
     private final Meters meters;
     private final DamageReporter damage;
@@ -148,7 +151,7 @@ public final class LoopReports {
         boolean begins = rejecting.isNone() && !rejectedBy.isNone();
         rejecting = rejectedBy;
         if (begins) {
-            LOG.error(inGroup("{}"), RequestErrors.rejected(self, rejectedBy));
+            REJECTION.error(inGroup("{}"), RequestErrors.rejected(self, rejectedBy));
         }
         return begins;
     }

@@ -256,6 +256,11 @@ public final class DevCluster {
     }
 
     private void reportFailure(DevLayout.Node node, int code) {
+        if (!started && code == ExitCode.REMOVED) {
+            // The advice in the log needs the other nodes, which stop too.
+            throw new StartException("Cannot start the cluster: " + node.name() + " was removed, or its folder "
+                    + node.data() + " was erased. Add --fresh, which deletes the data of all nodes.");
+        }
         List<String> lines = NodeProcess.lastLogLines(node.log(), LOG_LINES);
         if (!started) {
             List<String> message = new ArrayList<>(lines);

@@ -5,6 +5,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.ServerEvents;
+import io.jangada.server.config.ServerConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class StatusLog {
     private static final Logger LOG = LoggerFactory.getLogger(StatusLog.class);
 
+    private final ServerConfig config;
     private final ClusterView clusterView;
     private final ServerEvents events;
     private NodeId leader = NodeId.NONE;
@@ -19,9 +21,18 @@ public final class StatusLog {
     private boolean failed;
     private boolean rejected;
 
-    public StatusLog(ClusterView clusterView, ServerEvents events) {
+    public StatusLog(ServerConfig config, ClusterView clusterView, ServerEvents events) {
+        this.config = config;
         this.clusterView = clusterView;
         this.events = events;
+    }
+
+    /** Returns the steps with which a server that has lost its data folder becomes a member again. */
+    public static String adviceAfterErasure(ServerConfig config) {
+        String member = config.name() + " --peer-url " + config.advertisePeerUrl();
+        return "To join again, stop this server, delete the folder, run 'jangada member replace " + config.name() + " "
+                + member + "', and start the server as that command prints. If the cluster has no member "
+                + config.name() + ", run 'jangada member add " + member + "' instead";
     }
 
     public synchronized void changed(NodeStatus status) {
@@ -52,11 +63,10 @@ public final class StatusLog {
         if (!rejected && !peer.isNone()) {
             LOG.error(
                     "this member does not start a new cluster: its data folder is empty, but {} belongs to an existing"
-                            + " cluster that does not know this folder. To join that cluster, stop this server, delete"
-                            + " the folder, add it as a new member ('jangada member add'), and start it as that"
-                            + " command prints. If that cluster is unrelated, correct --initial-cluster and use an"
-                            + " empty folder",
-                    clusterView.nameOf(peer));
+                            + " cluster that does not know this folder. {}. If that cluster is unrelated, correct"
+                            + " --initial-cluster and use an empty folder",
+                    clusterView.nameOf(peer),
+                    adviceAfterErasure(config));
         }
         rejected = !peer.isNone();
     }

@@ -195,7 +195,7 @@ final class MembershipTest {
             assertThat(cluster.nodes().get(2).awaitEnd(LIMIT)).isEqualTo(6);
             assertThat(cluster.nodes().get(2).log())
                     .contains("The disk was erased or replaced")
-                    .contains("member add");
+                    .contains("member replace n3 n3");
 
             assertThat(LocalCommand.run("recover", "--data-dir", data(cluster, 0), "--member", "n1", "--dry-run"))
                     .satisfies(busy -> assertThat(busy.exitCode()).isEqualTo(5))
@@ -231,6 +231,7 @@ final class MembershipTest {
                     () -> node.log().contains("this member does not start a new cluster"),
                     node::log);
             assertThat(node.isServing()).isFalse();
+            assertThat(node.log()).contains("member replace", "member add").doesNotContain("join()");
         }
         erased.forEach(ServerNode::kill9);
     }
