@@ -20,6 +20,7 @@ import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
+import io.jangada.server.config.ApiVersion;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.TokenSettings;
@@ -67,7 +68,8 @@ public final class TestMember implements AutoCloseable {
                         WebOrigins.NONE,
                         quotaBytes,
                         128,
-                        BackupSettings.DEFAULT),
+                        BackupSettings.DEFAULT,
+                        ApiVersion.DEFAULT),
                 budget,
                 Timing.DEFAULT,
                 Instant.EPOCH,

@@ -57,6 +57,7 @@ final class Backups {
     private final KeyValueStore store;
     private final AccessControl access;
     private final BackupSettings settings;
+    private final String storageVersion;
     private final ClusterView clusterView;
     private final EtcdHeaders headers;
     private final Executor threads;
@@ -64,6 +65,7 @@ final class Backups {
 
     Backups(Backend backend, EtcdHeaders headers) {
         this.settings = backend.limits().backups();
+        this.storageVersion = backend.limits().version().cluster();
         this.store = backend.store();
         this.access = backend.access();
         this.clusterView = backend.clusterView();
@@ -255,6 +257,7 @@ final class Backups {
             sentNanos = System.nanoTime();
             SnapshotResponse message = SnapshotResponse.newBuilder()
                     .setHeader(headers.at(0))
+                    .setVersion(storageVersion)
                     .setBlob(UnsafeByteOperations.unsafeWrap(blob, 0, filled))
                     .build();
             eventLoop.execute(() -> {

@@ -226,8 +226,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         NodeStatus status = node.status();
         return StatusResponse.newBuilder()
                 .setHeader(headers.at(store.revision(), status))
-                .setVersion(ApiVersion.SERVER)
-                .setStorageVersion(ApiVersion.CLUSTER)
+                .setVersion(limits.version().server())
+                .setStorageVersion(limits.version().cluster())
                 .setDbSize(store.sizeBytes())
                 .setDbSizeInUse(store.sizeInUseBytes())
                 .setLeader(status.raft().leader().value())

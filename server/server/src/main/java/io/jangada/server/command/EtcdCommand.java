@@ -14,7 +14,6 @@ import picocli.CommandLine.Model.OptionSpec;
 /** {@code etcd}: runs one server that is configured like etcd. */
 @Command(
         name = "etcd",
-        versionProvider = EtcdVersionText.class,
         sortOptions = false,
         abbreviateSynopsis = true,
         description = {
@@ -40,6 +39,7 @@ final class EtcdCommand implements Callable<Integer> {
         line.setExpandAtFiles(false);
         line.setPosixClusteredShortOptionsAllowed(false);
         line.getCommandSpec()
+                .versionProvider(new EtcdVersionText(line, environment))
                 .addOption(OptionSpec.builder("-h", "--h", "-help", "--help")
                         .usageHelp(true)
                         .description("Print this text.")

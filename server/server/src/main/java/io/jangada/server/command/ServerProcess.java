@@ -1,7 +1,6 @@
 package io.jangada.server.command;
 
 import io.jangada.server.JangadaServer;
-import io.jangada.server.api.ApiVersion;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.EnvironmentSource;
@@ -92,7 +91,9 @@ public final class ServerProcess {
         boolean secure = config.listenClientUrls().stream().anyMatch(HttpUrl::secure);
         // The end-to-end tests of etcd 3.4 wait for these two lines.
         LOG.info("published local member to cluster through raft");
-        LOG.info("enabled capabilities for version {} of the etcd API", ApiVersion.CLUSTER);
+        LOG.info(
+                "enabled capabilities for version {} of the etcd API",
+                config.limits().version().cluster());
         LOG.info("serving client traffic {}", secure ? "securely" : "insecurely, because no client URL uses https");
         LOG.info("serving {}client requests on {}", secure ? "" : "insecure ", addresses());
     }

@@ -1,6 +1,6 @@
 package io.jangada.server.command;
 
-import io.jangada.server.api.ApiVersion;
+import io.jangada.server.config.ApiVersion;
 import io.jangada.server.config.ProductVersion;
 import picocli.CommandLine;
 
@@ -11,7 +11,7 @@ public final class VersionText implements CommandLine.IVersionProvider {
     public String[] getVersion() {
         return new String[] {
             "jangada " + ProductVersion.CURRENT,
-            "speaks the etcd v3 API as " + ApiVersion.SERVER,
+            "speaks the etcd v3 API as " + ApiVersion.DEFAULT.server(),
             "Java " + Runtime.version() + " on " + System.getProperty("os.name") + " " + System.getProperty("os.arch")
         };
     }

@@ -290,7 +290,8 @@ public final class ConfigReader {
                 new BackupSettings(
                         parse(Setting.BACKUP_FORMAT, text(Setting.BACKUP_FORMAT), BackupSettings::isForEtcd),
                         dataDir,
-                        reserveBytes(dataDir)));
+                        reserveBytes(dataDir)),
+                parse(Setting.REPORTED_ETCD_VERSION, text(Setting.REPORTED_ETCD_VERSION), ApiVersion::parse));
     }
 
     boolean given(Setting setting) {

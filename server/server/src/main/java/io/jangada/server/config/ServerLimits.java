@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param quotaBytes the size of the store above which the cluster rejects puts; 0 without a quota
  * @param maxTxnOps the maximum number of comparisons of a transaction, and of operations in each branch
  * @param backups the format of backups, and the limit of their temporary files
+ * @param version the etcd version that clients see
  */
 public record ServerLimits(
         Duration requestTimeout,
@@ -24,7 +25,8 @@ public record ServerLimits(
         WebOrigins webOrigins,
         long quotaBytes,
         int maxTxnOps,
-        BackupSettings backups) {
+        BackupSettings backups,
+        ApiVersion version) {
     /** The highest value of {@link #maxRequestBytes}. */
     public static final int MAX_REQUEST_BYTES = 32 << 20;
 }

@@ -65,6 +65,8 @@ public enum Setting {
     MAX_PENDING_REQUESTS("max-pending-requests", "COUNT", "20000", "Requests in progress before more are rejected."),
     MAX_CONCURRENT_STREAMS(
             "max-concurrent-streams", "COUNT", "20000", "Calls of one connection at the same time; at most 20000."),
+    REPORTED_ETCD_VERSION(
+            "reported-etcd-version", "VERSION", ApiVersion.DEFAULT.server(), "Version of etcd that clients see."),
     FLOOD_SHARE("flood-share", "PERCENT", "10", "Deprecated; has no effect."),
     WATCH_PROGRESS_NOTIFY_INTERVAL(
             "watch-progress-notify-interval",

@@ -8,9 +8,9 @@ import io.jangada.core.model.NodeId;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.kv.AppliedCounts;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.server.api.ApiVersion;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.config.ApiVersion;
 import io.jangada.server.measure.CallCounts;
 import io.jangada.server.measure.DurationCounts;
 import java.util.Map;
@@ -45,8 +45,9 @@ record EtcdMetrics(Backend backend, MetricsText text) {
                 backend.clusterView().isLearner());
         text.counter("etcd_server_leader_changes_seen_total", "New leaders, including the first", leaders.changes());
         text.gauge("etcd_server_id", label("server_id", backend.clusterView().self()), "The ID of this member", 1);
-        text.gauge("etcd_server_version", label("server_version", ApiVersion.SERVER), "The version of etcd's API", 1);
-        String cluster = ApiVersion.CLUSTER.substring(0, ApiVersion.CLUSTER.lastIndexOf('.'));
+        ApiVersion version = backend.limits().version();
+        text.gauge("etcd_server_version", label("server_version", version.server()), "The version of etcd's API", 1);
+        String cluster = version.minor();
         text.gauge("etcd_cluster_version", label("cluster_version", cluster), "The API version of the cluster", 1);
     }
 

@@ -1,8 +1,8 @@
 package io.jangada.server.observe;
 
 import com.google.gson.JsonObject;
-import io.jangada.server.api.ApiVersion;
 import io.jangada.server.api.call.Backend;
+import io.jangada.server.config.ApiVersion;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
 import java.util.HashMap;
@@ -39,7 +39,8 @@ public final class PlainEndpoints {
     private final Map<String, Function<Exchange, CompletableFuture<Response>>> endpoints = new HashMap<>();
 
     public PlainEndpoints(Backend backend, ServerActivity activity) {
-        endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version())));
+        String version = json(backend.limits().version());
+        endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version)));
         endpoints.put(METRICS, exchange -> metrics(activity));
         endpoints.put("/health", new HealthEndpoint(backend)::check);
         new HealthProbes(backend).addTo(endpoints);
@@ -49,10 +50,10 @@ public final class PlainEndpoints {
         return activity.metrics().thenApply(text -> new Response(200, METRICS_TYPE, text, Map.of()));
     }
 
-    private static String version() {
+    private static String json(ApiVersion version) {
         JsonObject versions = new JsonObject();
-        versions.addProperty("etcdserver", ApiVersion.SERVER);
-        versions.addProperty("etcdcluster", ApiVersion.CLUSTER);
+        versions.addProperty("etcdserver", version.server());
+        versions.addProperty("etcdcluster", version.cluster());
         return versions.toString();
     }
 

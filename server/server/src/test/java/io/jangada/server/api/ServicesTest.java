@@ -168,7 +168,7 @@ class ServicesTest {
     void statusReturnsTheStateOfThisMember() {
         kv.put(WRITE);
         StatusResponse status = status();
-        assertThat(status.getVersion()).matches("3\\.5\\.([89]|[1-9][0-9]+)");
+        assertThat(status.getVersion()).isEqualTo("3.6.9");
         assertThat(status.getLeader()).isEqualTo(0x11);
         assertThat(status.getRaftTerm()).isEqualTo(3);
         assertThat(status.getRaftIndex()).isEqualTo(2);
@@ -176,7 +176,7 @@ class ServicesTest {
         assertThat(status.getHeader().getRevision()).isEqualTo(2);
         assertThat(status.getErrorsList()).isEmpty();
         assertThat(status.getIsLearner()).isFalse();
-        assertThat(status.getStorageVersion()).isEqualTo("3.5.0");
+        assertThat(status.getStorageVersion()).isEqualTo("3.6.0");
         assertThat(status.hasDowngradeInfo()).isTrue();
     }
 

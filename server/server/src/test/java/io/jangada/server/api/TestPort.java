@@ -24,6 +24,7 @@ import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
+import io.jangada.server.config.ApiVersion;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
@@ -97,7 +98,8 @@ public final class TestPort implements AutoCloseable {
                 webOrigins,
                 0,
                 128,
-                backups);
+                backups,
+                ApiVersion.DEFAULT);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests =
                 new ClusterRequests<>(node, watch, limits.maxPendingRequests(), Clock.SYSTEM);

@@ -14,6 +14,7 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.GrpcErrors;
+import io.jangada.server.config.ApiVersion;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.ServerLimits;
@@ -55,7 +56,8 @@ class UnaryCallTest {
             WebOrigins.NONE,
             0,
             128,
-            BackupSettings.DEFAULT);
+            BackupSettings.DEFAULT,
+            ApiVersion.DEFAULT);
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private @Nullable HttpServer server;
 

@@ -37,7 +37,17 @@ class EtcdCommandTest {
     @Test
     void scriptsCanReadTheVersion() {
         assertThat(run("--version")).isZero();
-        assertThat(out.toString()).matches("(?s)etcd Version: 3\\.5\\.\\d+\\RGit SHA: .*\\RGo Version: .*");
+        assertThat(out.toString()).matches("(?s)etcd Version: 3\\.6\\.\\d+\\RGit SHA: .*\\RGo Version: .*");
+    }
+
+    @Test
+    void theVersionFollowsTheSetting() {
+        assertThat(run("--reported-etcd-version=3.7.1", "--version")).isZero();
+        assertThat(out.toString()).startsWith("etcd Version: 3.7.1");
+
+        CommandLine line = EtcdCommand.commandLine(Map.of("ETCD_REPORTED_ETCD_VERSION", "3.7.2"));
+        line.parseArgs("--version");
+        assertThat(line.getCommandSpec().version()).startsWith("etcd Version: 3.7.2");
     }
 
     @Test

@@ -36,7 +36,7 @@ class HttpEndpointsTest {
         for (Version version : Version.values()) {
             HttpResponse<String> answer = get("/version", version);
             assertThat(answer.statusCode()).isEqualTo(200);
-            assertThat(answer.body()).isEqualTo("{\"etcdserver\":\"3.5.21\",\"etcdcluster\":\"3.5.0\"}");
+            assertThat(answer.body()).isEqualTo("{\"etcdserver\":\"3.6.9\",\"etcdcluster\":\"3.6.0\"}");
         }
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class EtcdLaunchTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String[] READY = {
-        "ready to serve client requests", "published", "enabled capabilities for version 3.5", "serving insecure client"
+        "ready to serve client requests", "published", "enabled capabilities for version 3.6", "serving insecure client"
     };
 
     private final Path folder;

@@ -131,7 +131,7 @@ final class JetcdTest {
         try (Client client = client(node)) {
             StatusResponse status = await(client.getMaintenanceClient()
                     .statusMember("http://" + cluster.endpoints().get(node)));
-            assertThat(status.getVersion()).startsWith("3.5.");
+            assertThat(status.getVersion()).startsWith("3.6.");
             assertThat(status.getLeader()).isNotZero();
             Set<String> names = new HashSet<>();
             Set<Long> ids = new HashSet<>();
