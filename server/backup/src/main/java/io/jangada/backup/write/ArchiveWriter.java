@@ -227,7 +227,7 @@ final class ArchiveWriter {
         return found;
     }
 
-    private @Nullable ArchiveObject seen(@Nullable TimelineCursor current) {
+    private @Nullable ArchiveObject seen(@Nullable TimelineCursor current) throws IOException {
         ArchiveObject head = current == null ? null : current.head();
         cursor = current;
         if (timelines.findsLoss(head)) {

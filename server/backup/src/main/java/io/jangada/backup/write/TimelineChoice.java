@@ -76,7 +76,7 @@ final class TimelineChoice {
     }
 
     /** Returns whether the segment that this member remembers has gone, or a gap follows it. Reports each one once. */
-    boolean findsLoss(@Nullable ArchiveObject head) {
+    boolean findsLoss(@Nullable ArchiveObject head) throws IOException {
         ArchiveObject before = memory.newest();
         if (before == null || before.equals(reported)) {
             return false;
@@ -86,12 +86,30 @@ final class TimelineChoice {
                 || old.match() == TimelineCursor.Match.FOREIGN
                 || endOf(old) < before.to().index()
                 || (head != null
-                        && head.chain() > (head.timeline().equals(before.timeline()) ? before.chain() : endOf(old)));
+                        && (head.timeline().equals(before.timeline())
+                                ? head.chain() > before.chain()
+                                : !leadsTo(old, head)));
         if (lost) {
             reported = before;
             LOG.warn("the archive has lost {}, or has a gap after it. See 'jangada backup list'", before.to());
         }
         return lost;
+    }
+
+    /** Returns whether the timelines have all changes from the end of this one to the chain of a segment. */
+    private boolean leadsTo(TimelineCursor old, ArchiveObject segment) throws IOException {
+        long end = endOf(old);
+        for (TimelineCursor next : cursors.values()) {
+            ArchiveObject head = next.head();
+            if (head != null && next.match() != TimelineCursor.Match.FOREIGN && isUnchanged(end, head.chain())) {
+                end = Math.max(end, head.to().index());
+            }
+        }
+        return isUnchanged(end, segment.chain());
+    }
+
+    private boolean isUnchanged(long after, long upTo) throws IOException {
+        return upTo <= after || (source.buffer.covers(after) && source.buffer.firstChange(after, upTo) == null);
     }
 
     /** Records the points of other timelines that the history of this one includes, and then remembers its end. */

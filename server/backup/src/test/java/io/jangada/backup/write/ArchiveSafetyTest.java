@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.store.DiskRoom;
 import io.jangada.backup.write.ArchiveRig.RigMember;
+import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.StateMarkRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +19,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules that prevent a wrong restore after a gap, after two writers, and with a copy of a cluster. */
 final class ArchiveSafetyTest extends WithRigs {
@@ -49,6 +54,39 @@ final class ArchiveSafetyTest extends WithRigs {
             assertThat(rig.restore(archive.timelineOf(RestoreGoal.LATEST, 0), RestoreGoal.LATEST))
                     .isEqualTo(rig.currentHash());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewTimelineIsNoGapIfNoChangeIsMissing(boolean remembersEarlierTimeline) throws IOException {
+        ArchiveRig rig = rig();
+        rig.identity = remembersEarlierTimeline ? 0 : 1;
+        RigMember next = rig.leader();
+        RigMember first = rig.add().start();
+        first.awaitArchived();
+        next.kill();
+        first.kill();
+        ArchiveRig.awaitEndOfWriters();
+        rig.identity = 1;
+        first.start().leads = true;
+        int timelines = remembersEarlierTimeline ? 2 : 1;
+        ArchiveRig.await(() -> rig.timelines().size() == timelines, () -> "the timeline of the identity");
+        rig.put("key", "archived");
+        first.awaitArchived();
+        first.kill();
+        ArchiveRig.awaitEndOfWriters();
+
+        // The next leader cannot compare the last segment, and its full backup follows an entry without a change.
+        next.installSnapshot();
+        rig.fullInterval = Duration.ofMillis(1);
+        next.start();
+        rig.commit(new StateMarkRequest(Bytes.EMPTY, 1));
+        next.leads = true;
+        ArchiveRig.await(
+                () -> rig.timelines().stream().skip(timelines).anyMatch(ArchiveTimeline::isComplete),
+                () -> "a new timeline");
+
+        assertThat(next.status().gaps()).isZero();
     }
 
     @Test

@@ -33,9 +33,6 @@ final class RestoreChecks implements ReplayReport {
     /** True if a slow clock may have been corrected between two starts. That looks like a long downtime. */
     boolean startsHideJumps;
 
-    /** True if the alert is from a leader that has the end of the archive only in a snapshot, after a partition. */
-    boolean leaderCannotCompare;
-
     /** The last time at which a cluster was lost, with the changes that it had not archived. */
     long replacedMillis;
 
@@ -170,10 +167,7 @@ final class RestoreChecks implements ReplayReport {
                 Trouble.FORGOTTEN_KEY);
         boolean losesObjects = world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT);
         boolean mayLose = restarts || losesObjects || world.has(Trouble.SMALL_BUFFER, Trouble.FAILING_STORE);
-        require(
-                !alert || mayLose || leaderCannotCompare || world.has(Trouble.CLOCK_JUMP, Trouble.OLD_IMAGE),
-                "an alert without a loss",
-                last);
+        require(!alert || mayLose || world.has(Trouble.CLOCK_JUMP, Trouble.OLD_IMAGE), "an alert without a loss", last);
         for (SimulatedMember member : world.cluster.running()) {
             ArchiveStatus status = member.writer.status();
             require(

@@ -55,7 +55,6 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
     private final RecordingStore recording;
     private final long incarnation;
     private @Nullable MessageReceiver receiver;
-    private boolean hasInstalledSnapshot;
 
     SimulatedMember(SimulatedCluster cluster, SimulatedCluster.Host host) throws IOException {
         this.cluster = cluster;
@@ -120,8 +119,6 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
         if (alive && !world.gapAlert && writer.status().gaps() > 0) {
             world.trace("member " + host.number + " reports a gap");
             world.gapAlert = true;
-            world.checks.leaderCannotCompare =
-                    hasInstalledSnapshot && facts().leads() && world.has(ArchiveSimulation.Trouble.PARTITION);
         }
         if (alive && writer.status().lagMillis() == 0) {
             world.checks.isArchived(step);
@@ -199,7 +196,6 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
     public void restore(long index, long term, InputStream state) throws IOException {
         world.trace("member " + host.number + " installs the snapshot " + index);
         recording.restore(index, term, state);
-        hasInstalledSnapshot = true;
         step = world.history.of(store);
         host.flushed = SimulatedCluster.Flushed.of(store);
     }
