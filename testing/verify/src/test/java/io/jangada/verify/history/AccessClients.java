@@ -140,6 +140,8 @@ final class AccessClients extends ServiceClient {
 
     private <Q, A> void change(ConfirmedSwitch setting, MethodDescriptor<Q, A> method, Q request) {
         setting.begin();
+        // These calls start read barriers that are too old for the calls after the confirmation.
+        cluster.members().forEach(this::probe);
         call(method, request, reply -> {
             boolean success = reply.isOk() || reply.says("not granted");
             setting.end(success, cluster.now());

@@ -31,7 +31,8 @@ final class ConfirmedSwitch {
             return;
         }
         if (!uncertain.contains(confirmed)) {
-            possibleUntil.put(confirmed, nowNanos);
+            // A call that is sent at the time of the confirmation must already see the new value.
+            possibleUntil.put(confirmed, nowNanos - 1);
         }
         confirmed = !confirmed;
     }
