@@ -11,6 +11,7 @@ import io.jangada.server.api.call.Refusals;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.cluster.Polling;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.rpc.IncomingCall;
 import java.time.Duration;
