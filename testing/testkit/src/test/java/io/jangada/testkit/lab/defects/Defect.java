@@ -11,12 +11,12 @@ import java.util.TreeSet;
  * them. {@link DefectSearchTest} has found the seeds.
  */
 enum Defect {
-    A1_FORGETS_ITS_VOTE("Figure8Unreliable", 20, "was applied before"),
+    A1_FORGETS_ITS_VOTE("Figure8Unreliable", 22, "was applied before"),
     A2_STALE_LEADER_RESETS_TIMER("Rejoin", 1, "was not agreed on by 2 servers within 10 s"),
-    A3_STEP_DOWN_TRUNCATES("Figure8Unreliable", 7, "was applied before"),
+    A3_STEP_DOWN_TRUNCATES("Figure8Unreliable", 14, "was applied before"),
     A4_COMMITS_OLD_TERMS_BY_COUNTING("Figure8", 12, "was applied before"),
     A5_HEARTBEAT_COMMITS_ANYTHING("Backup", 1, "was applied before"),
-    A6_TRUNCATES_ON_EVERY_APPEND("UnreliableChurn", 36, "was applied before"),
+    A6_TRUNCATES_ON_EVERY_APPEND("UnreliableChurn", 46, "was applied before"),
     A7_BACKS_UP_ONE_BY_ONE("Figure8Unreliable", 1, "was not agreed on by 5 servers within 10 s"),
     A8_LOCK_HELD_DURING_A_CALL("FailAgree", 1, "was not agreed on by 2 servers within 2 s"),
     A9_SENDS_UNDER_THE_LOCK("SnapshotBasic", LabMode.REAL, 60, "was not agreed on by 3 servers within 10 s"),
@@ -24,7 +24,7 @@ enum Defect {
     C1_APPENDS_TWICE("UnreliableAgree", 1, "was applied before"),
     C1_KEEPS_THE_CONFLICT("Rejoin", 1, "was applied before"),
     D1_MAKE_WAITS_FOR_A_READER("BasicAgree", LabMode.REAL, 3, "still waited after 3 s in LabRaft.<init>"),
-    D2_VOTE_NOT_GIVEN_AGAIN("Figure8Unreliable", 28, "was not agreed on by 5 servers within 10 s"),
+    D2_VOTE_NOT_GIVEN_AGAIN("Figure8Unreliable", 29, "was not agreed on by 5 servers within 10 s"),
     D3_SHARES_ITS_ENTRIES("UnreliableAgree", 1, "was applied before"),
     D4_INDEX_OUT_OF_BOUNDS("Backup", 1, "was not agreed on by 3 servers within 10 s");
 
