@@ -2,6 +2,7 @@ package io.jangada.kv.mvcc;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides how much history may be removed while readers need it. A compaction unlinks rows that all views share, so
@@ -12,6 +13,7 @@ public final class HistoryHolds {
     private final NavigableMap<Long, Integer> holds = new TreeMap<>();
 
     private volatile Runnable whenReleased = () -> {};
+    private volatile BooleanSupplier awaited = () -> false;
     /** The oldest revision whose state and events are complete. */
     private volatile long oldest;
     /** The revision whose holds have stopped the last removal. */
@@ -24,6 +26,16 @@ public final class HistoryHolds {
     /** Sets the action that runs after a hold has ended which delayed a removal. */
     void whenReleased(Runnable action) {
         whenReleased = action;
+    }
+
+    /** Sets the source of {@link #isAwaited}. */
+    void awaitedIf(BooleanSupplier source) {
+        awaited = source;
+    }
+
+    /** Returns whether a caller waits for a removal or for its disk space. */
+    boolean isAwaited() {
+        return awaited.getAsBoolean();
     }
 
     /** Returns the oldest revision that can be held. */

@@ -67,6 +67,7 @@ public final class PhysicalCompaction {
         this.grace = grace;
         this.usesTimer = usesTimer;
         views.holds().whenReleased(() -> removeBefore(0));
+        views.holds().awaitedIf(this::isAwaited);
         this.engine = engine;
         this.views = views;
         this.executor = executor;
@@ -334,6 +335,10 @@ public final class PhysicalCompaction {
         boolean due = finishDue;
         finishDue = false;
         return due;
+    }
+
+    private synchronized boolean isAwaited() {
+        return !waiting.isEmpty() || !finishing.isEmpty();
     }
 
     private synchronized boolean isStopped() {

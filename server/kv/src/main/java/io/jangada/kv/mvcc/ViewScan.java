@@ -60,6 +60,11 @@ public final class ViewScan implements RangeScan {
         return row != null;
     }
 
+    /** Returns whether a caller waits for memory or disk space that this scan may keep. */
+    public boolean isAwaited() {
+        return view.holds().isAwaited();
+    }
+
     private @Nullable Row nextRow() {
         return returned++ < limit ? read.next(versions, unused -> {}) : null;
     }

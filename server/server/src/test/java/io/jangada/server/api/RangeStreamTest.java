@@ -113,7 +113,7 @@ class RangeStreamTest {
         List<RangeStreamResponse> parts = new ArrayList<>();
         kv.rangeStream(ALL).forEachRemaining(part -> {
             parts.add(part);
-            BudgetTime.pass(port.memory(), 3);
+            BudgetTime.pass(port.memory(), 10);
         });
         assertThat(merged(parts.iterator()).getKvsCount()).isEqualTo(KEYS);
 

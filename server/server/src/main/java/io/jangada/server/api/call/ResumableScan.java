@@ -6,6 +6,7 @@ import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KeyValue;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeScan;
+import io.jangada.kv.mvcc.ViewScan;
 import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,10 @@ final class ResumableScan {
         KeyValue next = requireNonNull(current().next());
         lastKey = next.key();
         return next;
+    }
+
+    boolean isAwaited() {
+        return scan instanceof ViewScan held && held.isAwaited();
     }
 
     void release() {

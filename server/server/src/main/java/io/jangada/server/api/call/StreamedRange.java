@@ -35,7 +35,7 @@ public final class StreamedRange {
     private static final long MAX_MESSAGE_BYTES = Integer.MAX_VALUE;
     private static final int PART_BYTES = 128 << 10;
 
-    /** A client that reads nothing for this time stops delaying compactions. */
+    /** A client that reads nothing for this time does not delay a physical compaction or a full store. */
     private static final long STALL_SECONDS = 10;
 
     /** How the parts reach the client. */
@@ -149,7 +149,7 @@ public final class StreamedRange {
             return;
         }
         if (!call.isWritable()) {
-            stall = stall != null ? stall : call.eventLoop().schedule(scan::release, STALL_SECONDS, TimeUnit.SECONDS);
+            beginStall(call);
             return;
         }
         endStall();
@@ -160,6 +160,19 @@ public final class StreamedRange {
         } catch (RejectedExecutionException e) {
             releaseScan();
             end(call, ServerError.STOPPED.status());
+        }
+    }
+
+    /** A client with large buffers can look stalled for minutes while it reads, so it keeps the store if possible. */
+    private void beginStall(IncomingCall call) {
+        if (stall == null) {
+            long limitNanos = call.nanoTime() + TimeUnit.SECONDS.toNanos(UnsentResponse.pauseSeconds(bytes));
+            Runnable check = () -> {
+                if (scan.isAwaited() || call.nanoTime() - limitNanos >= 0) {
+                    scan.release();
+                }
+            };
+            stall = call.eventLoop().scheduleWithFixedDelay(check, STALL_SECONDS, 1, TimeUnit.SECONDS);
         }
     }
 
