@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  */
 public final class AdminClient {
     private static final Set<String> WRONG_SERVER =
-            Set.of(ServerError.NOT_FOR_LEARNERS.text(), ServerError.NOT_LEADER.text());
+            Set.of(ServerError.REBUILDING.text(), ServerError.NOT_FOR_LEARNERS.text(), ServerError.NOT_LEADER.text());
 
     private final List<ServerEndpoint> endpoints;
 

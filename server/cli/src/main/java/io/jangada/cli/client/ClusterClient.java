@@ -177,7 +177,7 @@ public final class ClusterClient {
             } catch (StatusRuntimeException e) {
                 if (!CallProblem.neverSent(e)) {
                     failure = failed(e, adviceIfUnknown);
-                    if (!isFromLearner(e) && (!repeatable || e.getStatus().getCode() != Status.Code.UNAVAILABLE)) {
+                    if (!isFromWrongServer(e) && (!repeatable || e.getStatus().getCode() != Status.Code.UNAVAILABLE)) {
                         throw failure;
                     }
                 }
@@ -188,9 +188,11 @@ public final class ClusterClient {
         throw failure == null ? ClientException.unreachable(unreachable) : failure;
     }
 
-    /** A learner rejects a request before it has any effect, so each request can go to the next endpoint. */
-    private static boolean isFromLearner(StatusRuntimeException e) {
-        return ServerError.NOT_FOR_LEARNERS.text().equals(e.getStatus().getDescription());
+    /** These rejections precede any effect, so each request can go to the next endpoint. */
+    private static boolean isFromWrongServer(StatusRuntimeException e) {
+        String text = e.getStatus().getDescription();
+        return ServerError.NOT_FOR_LEARNERS.text().equals(text)
+                || ServerError.REBUILDING.text().equals(text);
     }
 
     private Channel channel() {
@@ -209,7 +211,7 @@ public final class ClusterClient {
                 : CallProblem.message(endpoints.get(current), e);
         boolean unknown = (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED)
                 && !text.equals(ServerError.NO_LEADER.text())
-                && !isFromLearner(e);
+                && !isFromWrongServer(e);
         return new ClientException(
                 ClientException.Kind.FAILED, text + " (" + code + ")" + (unknown ? adviceIfUnknown : ""));
     }

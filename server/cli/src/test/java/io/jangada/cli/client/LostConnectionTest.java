@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests what the clients report if a server closes the connection after it has received a request. */
 class LostConnectionTest {
@@ -77,16 +79,16 @@ class LostConnectionTest {
                         + " unknown: read the key before you repeat it.");
     }
 
-    @Test
-    void aWriteThatALearnerRejectsGoesToTheNextEndpoint() {
+    @ParameterizedTest
+    @EnumSource(names = {"NOT_FOR_LEARNERS", "REBUILDING"})
+    void aWriteThatAMemberCannotServeGoesToTheNextEndpoint(ServerError error) {
         Server learner = Server.builder()
                 .http(0)
                 .service(GrpcService.builder()
                         .addService(new KVGrpc.KVImplBase() {
                             @Override
                             public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-                                observer.onError(
-                                        ServerError.NOT_FOR_LEARNERS.status().asRuntimeException());
+                                observer.onError(error.status().asRuntimeException());
                             }
                         })
                         .build())
@@ -94,7 +96,7 @@ class LostConnectionTest {
         try {
             ServerEndpoint rejecting = endpoint(learner);
             assertThatThrownBy(() -> new ClusterClient(List.of(rejecting)).put(PutRequest.getDefaultInstance()))
-                    .hasMessage("etcdserver: rpc not supported for learner (UNAVAILABLE)");
+                    .hasMessage(error.text() + " (UNAVAILABLE)");
             assertThatThrownBy(() -> new ClusterClient(List.of(rejecting, first)).put(PutRequest.getDefaultInstance()))
                     .hasMessageStartingWith("the connection to " + first);
         } finally {

@@ -95,7 +95,7 @@ public final class ApiServices implements GrpcServices.Source {
         }
         Caller caller = Caller.current();
         Runnable check = () -> backend.access().requireUser(caller);
-        CompletableFuture<?> current = Refusals.confirmIfRefused(backend, IncomingCall.current(), check);
+        CompletableFuture<?> current = Refusals.confirmIfRefused(backend, IncomingCall.current(), false, check);
         return current == null ? CompletableFuture.completedFuture(null) : current.thenRun(check);
     }
 

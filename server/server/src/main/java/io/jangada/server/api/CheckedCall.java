@@ -154,7 +154,7 @@ final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
         service = null;
         boolean local = LearnerRules.isAllowed(request) || request instanceof MemberListRequest;
-        after(Refusals.confirm(backend, context, status, local), () -> attempt(request));
+        after(Refusals.confirm(backend, context, status, local), () -> whenRebuilt(() -> attempt(request)));
     }
 
     private void end(Status status) {

@@ -35,6 +35,7 @@ import io.jangada.server.api.message.ResponseEncoder;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
@@ -55,6 +56,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     private final KeyValueStore store;
     private final AccessControl access;
+    private final Rebuild rebuild;
     private final EtcdHeaders headers;
     private final Commands commands;
     private final WaitingLine line;
@@ -72,6 +74,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
             OpenStreams streams) {
         this.store = backend.store();
         this.access = backend.access();
+        this.rebuild = backend.rebuild();
         this.headers = headers;
         this.commands = commands;
         this.line = waiting.line();
@@ -230,7 +233,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         /** Reads the leader on another thread. One read at a time keeps the responses in order. */
         @Override
         public void ready() {
-            if (!changed || reading || !isReady()) {
+            if (!changed || reading || !isReadyWith(rebuild)) {
                 return;
             }
             changed = false;

@@ -17,6 +17,7 @@ import io.jangada.server.api.message.GoStatus;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
@@ -276,9 +277,10 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     /** Flow control does not limit the work for events that filters drop, so the turn does. */
     private void deliverQueued() {
         awaitsTurn = false;
+        Rebuild rebuild = service.backend().rebuild();
         try {
             // Requests that have arrived between two fragments come before the next response.
-            for (updateReceiving(); isReady() && !queue.isEmpty() && !delivering; updateReceiving()) {
+            for (updateReceiving(); isReadyWith(rebuild) && !queue.isEmpty() && !delivering; updateReceiving()) {
                 if (!call().turns().hasTime()) {
                     ready();
                     return;

@@ -6,7 +6,9 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
@@ -17,9 +19,11 @@ public final class Rebuild {
     /** The needed index of a member that must first get the state from a leader. */
     public static final long FROM_LEADER = Long.MAX_VALUE;
 
+    private static final long CHECK_MILLIS = 100;
+
     /** The states of a store since the start of its node. */
     public enum State {
-        /** Lacks data, or can get newer data from a leader. Answers no client. */
+        /** Lacks data, has a leader with newer data, or has lost it during the catch-up. Answers no client. */
         REBUILDING,
         /** Has the data of its last run, but no leader. Answers serializable reads. */
         ISOLATED,
@@ -29,15 +33,20 @@ public final class Rebuild {
 
     private final RaftNode<?> node;
     private final ClusterRequests<?> requests;
-    private final long neededIndex;
+
     private final LongConsumer saveIndex;
     private final long isolatedAtNanos;
+
+    /** The last entry of the last run. Later ones come from a leader. */
+    private final long ownIndex;
+
+    private volatile long neededIndex;
     private volatile boolean current;
 
     /**
      * Creates the state of a node that has just started.
      *
-     * @param neededIndex the entry at which this member was first up to date, or {@link #FROM_LEADER}
+     * @param neededIndex the entry at which a catch-up of this member has ended, or {@link #FROM_LEADER}
      * @param saveIndex stores the needed index for later starts
      */
     public Rebuild(
@@ -46,13 +55,29 @@ public final class Rebuild {
         this.requests = requests;
         this.neededIndex = neededIndex;
         this.saveIndex = saveIndex;
+        this.ownIndex = node.status().raft().lastIndex();
         this.isolatedAtNanos = requests.deadlineAfter(Duration.ofNanos(2 * timing.electionTimeoutMaxNanos()));
     }
 
     /** Returns a future that completes when the store is {@link State#CURRENT}. Call this once. */
     public CompletableFuture<Void> begin(ScheduledExecutorService timer) {
+        Future<?> checks =
+                timer.scheduleWithFixedDelay(this::recordReplay, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return requests.urgentBarrier(requests.deadlineAfter(Duration.ofDays(365)), timer)
-                .thenAccept(this::caughtUp);
+                .thenAcceptAsync(
+                        index -> {
+                            checks.cancel(false);
+                            caughtUp(index);
+                        },
+                        timer);
+    }
+
+    /** A restart must not turn half of a catch-up into the data of the last run. */
+    private void recordReplay() {
+        if (neededIndex != FROM_LEADER && node.status().raft().commitIndex() > ownIndex) {
+            neededIndex = FROM_LEADER;
+            saveIndex.accept(FROM_LEADER);
+        }
     }
 
     /** Records that the store is up to date at this entry. */
@@ -72,7 +97,9 @@ public final class Rebuild {
         RaftStatus raft = status.raft();
         boolean hasData =
                 status.appliedIndex() >= Math.max(neededIndex, Math.max(raft.commitIndex(), raft.firstIndex() - 1));
-        boolean isolated = raft.leader().isNone() && requests.clock().nanoTime() - isolatedAtNanos >= 0;
+        boolean isolated = raft.leader().isNone()
+                && raft.commitIndex() <= ownIndex
+                && requests.clock().nanoTime() - isolatedAtNanos >= 0;
         return hasData && isolated ? State.ISOLATED : State.REBUILDING;
     }
 

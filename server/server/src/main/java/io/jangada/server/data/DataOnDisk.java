@@ -5,6 +5,7 @@ import io.jangada.backup.write.ArchiveMemory;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.StoreDamage;
 import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.DataVolume;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
@@ -45,7 +46,7 @@ public final class DataOnDisk implements ServerData {
         checkVolume();
         Identity identity = FirstStart.identity(config, folder, tls);
         if (!Files.isDirectory(folder.log())) {
-            new NeededIndex(folder.path()).reset();
+            new NeededIndex(folder.path()).save(Rebuild.FROM_LEADER);
         }
         // This creates the folder of the log, so it must follow the decision whether this is the first start.
         if (config.storage().walDir() != null || Files.isDirectory(folder.log())) {
@@ -69,7 +70,7 @@ public final class DataOnDisk implements ServerData {
         try {
             new NeededIndex(folder.path()).save(index);
         } catch (IOException e) {
-            LOG.warn("cannot write to {}, so this member needs a leader at its next start. Check the disk", place(), e);
+            LOG.warn("cannot record the state of the catch-up in {}. Check the disk", place(), e);
         }
     }
 

@@ -11,31 +11,23 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The file {@code NEEDED} in a data folder: the index at which a member that began without data was first up to date,
- * in eight bytes. Until then, the file is empty. A folder without the file has its data.
+ * The file {@code NEEDED} in a data folder: the index at which a catch-up has ended, in eight bytes. During a catch-up,
+ * it has {@link Rebuild#FROM_LEADER}. A folder without the file has its data.
  */
 record NeededIndex(Path folder) {
     private Path file() {
         return folder.resolve("NEEDED");
     }
 
-    /** Records durably that the state must come from a leader. */
-    void reset() throws IOException {
-        write(new byte[0]);
-    }
-
+    /** Writes durably and in place, because the file must exist at every moment, also on a full disk. */
     void save(long index) throws IOException {
-        write(ByteBuffer.allocate(Long.BYTES).putLong(index).array());
-    }
-
-    /** Writes in place, because the file must exist at every moment. */
-    private void write(byte[] content) throws IOException {
+        byte[] content = ByteBuffer.allocate(Long.BYTES).putLong(index).array();
         if (!Files.exists(file())) {
             PrivateFiles.write(file(), content);
             RealDisk.open(folder).sync();
         }
         try (FileChannel channel = FileChannel.open(file(), StandardOpenOption.WRITE)) {
-            channel.truncate(0).write(ByteBuffer.wrap(content));
+            channel.write(ByteBuffer.wrap(content));
             channel.force(true);
         }
     }
@@ -46,7 +38,7 @@ record NeededIndex(Path folder) {
         }
         byte[] content = Files.readAllBytes(file());
         long index = content.length == Long.BYTES ? ByteBuffer.wrap(content).getLong() : 0;
-        // A crash can leave zeros.
+        // A crash can leave zeros or an empty file.
         return index > 0 ? index : Rebuild.FROM_LEADER;
     }
 }

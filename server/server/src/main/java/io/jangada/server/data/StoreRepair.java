@@ -7,6 +7,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.DamagedStoreException;
 import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.StartException;
 import io.jangada.storage.ForcedMembership;
 import io.jangada.storage.LogInspection;
@@ -85,7 +86,7 @@ final class StoreRepair {
             return "its own snapshot and log";
         }
         if (hasOtherVoters()) {
-            new NeededIndex(folder.path()).reset();
+            new NeededIndex(folder.path()).save(Rebuild.FROM_LEADER);
             return "a snapshot of the leader";
         }
         throw new StartException(

@@ -54,7 +54,11 @@ final class HealthProbes {
                 "/readyz",
                 List.of(
                         new Check("data_corruption", timer -> dataIsComplete()),
-                        serializable,
+                        new Check(
+                                serializable.name(),
+                                timer -> backend.rebuild().mayAnswer()
+                                        ? reads.serializable()
+                                        : failed(ServerError.REBUILDING.text())),
                         new Check("linearizable_read", reads::linearizable),
                         new Check("non_learner", timer -> hasVote())));
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
+import io.jangada.core.model.NodeId;
 import io.jangada.etcd.lock.LockGrpc;
 import io.jangada.etcd.lock.LockRequest;
 import io.jangada.etcd.lock.LockResponse;
@@ -80,6 +81,20 @@ class AccessTest {
         users.apply(new AuthRequest.RevokePermission("u", Bytes.of("a"), Bytes.of("b")));
         put("a");
         assertCanceled(received.next(), "PermissionDenied desc = etcdserver: permission denied");
+    }
+
+    @Test
+    void withoutALeaderADeniedWatchLeavesItsStreamOpen() throws InterruptedException {
+        port.node().lead(NodeId.NONE, 4);
+        port.node().hangNext();
+        Received<WatchResponse> responses = new Received<>();
+        port.client()
+                .build(WatchGrpc.WatchStub.class)
+                .watch(responses)
+                .onNext(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+                        .build());
+        assertThat(responses.next().getCancelReason()).contains("user name is empty");
     }
 
     @Test

@@ -106,6 +106,10 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
         return neededIndexes;
     }
 
+    void lostLeader(KvMember member) {
+        rebuilding.accept(member);
+    }
+
     long joinedNanos(NodeId member) {
         return joinedNanos.getOrDefault(member, Long.MAX_VALUE);
     }
@@ -123,7 +127,7 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
         }
     }
 
-    /** Sets an action for each member that restarts or joins. */
+    /** Sets an action for each member that restarts, joins or loses its leader. */
     void whenRebuilding(Consumer<KvMember> action) {
         rebuilding = action;
     }

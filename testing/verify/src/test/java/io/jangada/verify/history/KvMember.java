@@ -2,6 +2,7 @@ package io.jangada.verify.history;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.jangada.api.ClusterId;
@@ -10,6 +11,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
+import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.engine.MemoryEngine;
@@ -57,6 +59,8 @@ final class KvMember implements SimProcess {
     private final Channel channel = new EmbeddedChannel();
     private final long startNanos;
     private final long firstCommitIndex;
+    private final long firstLastIndex;
+    private long replayedNanos = Long.MAX_VALUE;
     private long leaderlessNanos = Long.MAX_VALUE;
 
     /** The type of the node that the services use. */
@@ -76,6 +80,7 @@ final class KvMember implements SimProcess {
         process = LocalNodeProcess.start(machine.withStateMachine(stateMachine));
         startNanos = cluster.now();
         firstCommitIndex = node().status().raft().commitIndex();
+        firstLastIndex = node().status().raft().lastIndex();
 
         Backend backend = backend(storeNode(stateMachine), machine.config().timing());
         OpenStreams streams = new OpenStreams(backend.watch(), Duration.ofSeconds(1));
@@ -188,10 +193,25 @@ final class KvMember implements SimProcess {
 
     /**
      * Returns the time from which the state of a serializable read must be. That is the start of this process if it has
-     * had a leader during the whole call, and otherwise the member's first contact with a leader.
+     * had a leader during the whole call or has applied entries of one, and otherwise the member's first contact with a
+     * leader.
      */
     long oldestStateNanos(long sentNanos) {
-        return Math.min(sentNanos, Math.max(cluster.joinedNanos(id), hadLeaderSince(sentNanos) ? startNanos : 0));
+        return Math.min(
+                sentNanos,
+                Math.max(
+                        cluster.joinedNanos(id),
+                        hadLeaderSince(sentNanos) || replayedNanos < sentNanos ? startNanos : 0));
+    }
+
+    /** Checks a response when it leaves. Its client cannot know how far the member had replayed by then. */
+    void sends(MessageLite response) {
+        if (response instanceof WatchResponse watch && watch.getEventsCount() > 0 && replayedNanos < cluster.now()) {
+            cluster.require(
+                    store.revision() >= cluster.changes().revisionBefore(startNanos),
+                    "WholeState",
+                    () -> name() + " sends events before it has caught up");
+        }
     }
 
     boolean hadLeaderSince(long nanos) {
@@ -209,7 +229,13 @@ final class KvMember implements SimProcess {
 
     private void observe() {
         RaftStatus raft = node().status().raft();
+        if (raft.leader().isNone() && leaderlessNanos != Long.MAX_VALUE) {
+            cluster.lostLeader(this);
+        }
         leaderlessNanos = raft.leader().isNone() ? Long.MAX_VALUE : Math.min(leaderlessNanos, cluster.now());
+        if (store.lastApplied() > firstLastIndex) {
+            replayedNanos = Math.min(replayedNanos, cluster.now());
+        }
         cluster.observe(raft);
     }
 

@@ -53,7 +53,9 @@ final class SimConnection extends Channel {
                     new SimCall<>(member, member.find(method), credentials, timeoutNanos, this::respond, this::end);
 
             private void respond(ByteString bytes) {
-                toClientNanos = deliver(toClientNanos, () -> client.onMessage(method.parseResponse(bytes.newInput())));
+                A response = method.parseResponse(bytes.newInput());
+                member.sends((MessageLite) response);
+                toClientNanos = deliver(toClientNanos, () -> client.onMessage(response));
             }
 
             private void end(Status status) {

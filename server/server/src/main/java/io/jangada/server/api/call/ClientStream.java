@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.api.message.GrpcErrors;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.rpc.IncomingCall;
@@ -35,6 +36,7 @@ public abstract class ClientStream<A> {
     private @Nullable Future<?> leaderCheck;
     private @Nullable CompletableFuture<?> lastRead;
     private boolean ended;
+    private boolean awaitsRebuild;
 
     /** Creates a stream for a call that has just been received. Call this on its event loop, then {@link #open}. */
     public ClientStream(StreamObserver<A> observer, OpenStreams streams) {
@@ -84,6 +86,21 @@ public abstract class ClientStream<A> {
     /** Returns whether the client has received all previous responses. */
     public final boolean isReady() {
         return !ended && observer.isReady();
+    }
+
+    /** Like {@link #isReady}, but false while the store is being rebuilt. {@link #ready} is called again then. */
+    public final boolean isReadyWith(Rebuild rebuild) {
+        boolean mayAnswer = rebuild.mayAnswer();
+        if (!mayAnswer && !awaitsRebuild && !ended) {
+            awaitsRebuild = true;
+            eventLoop().schedule(this::checkRebuild, LEADER_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return mayAnswer && isReady();
+    }
+
+    private void checkRebuild() {
+        awaitsRebuild = false;
+        ready();
     }
 
     public final boolean hasEnded() {

@@ -9,6 +9,7 @@ import io.jangada.server.net.ServerException;
 import io.jangada.server.rpc.IncomingCall;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,19 +43,25 @@ public final class Refusals {
      * @param local whether the call needs no leader, so that the state of an isolated member decides
      */
     public static CompletableFuture<?> confirm(Backend backend, IncomingCall call, Status refusal, boolean local) {
-        return !backend.watch().leaderKnown()
-                        && (local || !OF_PERMISSIONS.contains(String.valueOf(refusal.getDescription())))
-                ? CompletableFuture.completedFuture(null)
-                : backend.requests().sharedBarrier(backend.limits().requestTimeout(), call.eventLoop());
+        boolean needsLeader = !local && OF_PERMISSIONS.contains(String.valueOf(refusal.getDescription()));
+        BooleanSupplier decidesAlone = () -> !needsLeader && !backend.watch().leaderKnown();
+        return decidesAlone.getAsBoolean()
+                ? CompletableFuture.completedFuture(0L)
+                : backend.requests()
+                        .sharedBarrier(backend.limits().requestTimeout(), call.eventLoop())
+                        .exceptionallyCompose(failure -> decidesAlone.getAsBoolean()
+                                ? CompletableFuture.completedFuture(0L)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     /** Runs a check. Returns null if it passes, and otherwise the result of {@link #confirm}. */
-    public static @Nullable CompletableFuture<?> confirmIfRefused(Backend backend, IncomingCall call, Runnable check) {
+    public static @Nullable CompletableFuture<?> confirmIfRefused(
+            Backend backend, IncomingCall call, boolean local, Runnable check) {
         try {
             check.run();
             return null;
         } catch (KvException | ServerException e) {
-            return confirm(backend, call, GrpcErrors.statusOf("check", e), false);
+            return confirm(backend, call, GrpcErrors.statusOf("check", e), local);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.server.api.call;
 
 import io.grpc.stub.StreamObserver;
+import io.jangada.etcd.rpc.WatchRequest;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,8 @@ public abstract class RequestStream<Q, A> extends ClientStream<A> implements Str
     @Override
     public final void onNext(Q request) {
         step(() -> {
-            CompletableFuture<?> current = Refusals.confirmIfRefused(backend, call(), () -> checkAccess(request));
+            CompletableFuture<?> current = Refusals.confirmIfRefused(
+                    backend, call(), request instanceof WatchRequest, () -> checkAccess(request));
             if (current == null) {
                 handle(request);
                 return;
