@@ -46,15 +46,23 @@ class RangeStreamTest {
     private final TestPort port = new TestPort(new ClientBudget(16 * MIB));
 
     /** The client accepts messages of 4 MiB, as most do, and lets the server send only what it reads. */
-    private final ManagedChannel channel = NettyChannelBuilder.forTarget(port.authority())
-            .usePlaintext()
-            .flowControlWindow(64 << 10)
-            .build();
+    private final ManagedChannel channel = connect();
+
+    /** A stalled stream fills the window of its whole connection. */
+    private final ManagedChannel second = connect();
 
     private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
 
+    private ManagedChannel connect() {
+        return NettyChannelBuilder.forTarget(port.authority())
+                .usePlaintext()
+                .flowControlWindow(64 << 10)
+                .build();
+    }
+
     @AfterEach
     void close() {
+        second.shutdownNow();
         channel.shutdownNow();
         port.close();
     }
@@ -133,16 +141,16 @@ class RangeStreamTest {
         fill();
         RangeRequest page = ALL.toBuilder().setLimit(90).build();
         RangeResponse whole = merged(kv.rangeStream(page));
-        Iterator<RangeStreamResponse> old =
-                kv.rangeStream(ALL.toBuilder().setRevision(KEYS).build());
+        Iterator<RangeStreamResponse> old = KVGrpc.newBlockingStub(second)
+                .rangeStream(ALL.toBuilder().setRevision(KEYS).build());
         Iterator<RangeStreamResponse> current = kv.rangeStream(page);
         assertThat(old.hasNext() && current.hasNext()).isTrue();
-        kv.put(PutRequest.newBuilder().setKey(bytes("a/77")).build());
-        kv.withDeadlineAfter(60, TimeUnit.SECONDS)
-                .compact(CompactionRequest.newBuilder()
-                        .setRevision(KEYS + 1)
-                        .setPhysical(true)
-                        .build());
+        KVGrpc.KVBlockingStub operator = port.client().build(KVGrpc.KVBlockingStub.class);
+        operator.put(PutRequest.newBuilder().setKey(bytes("a/77")).build());
+        operator.compact(CompactionRequest.newBuilder()
+                .setRevision(KEYS + 1)
+                .setPhysical(true)
+                .build());
         assertThat(merged(current).equals(whole)).isTrue();
         assertThatThrownBy(() -> merged(old)).hasMessageContaining("has been compacted");
         closeStore();
