@@ -223,7 +223,10 @@ final class Peer {
             snapshot.stop();
             catchingUp = true;
         }
-        onMatch(response.snapshotIndex());
+        // The answer to an open probe after the snapshot proves more, and its entries are not sent twice then.
+        if (!isProbing() || nextIndex <= response.snapshotIndex()) {
+            onMatch(response.snapshotIndex());
+        }
     }
 
     private void onMismatch(AppendResponse response) {
