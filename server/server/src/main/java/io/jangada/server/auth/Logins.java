@@ -42,6 +42,12 @@ public final class Logins {
                         .preparation(access.state())
                         .<CompletableFuture<?>>map(changes)
                         .orElseGet(() -> CompletableFuture.completedFuture(null)))
-                .thenApply(prepared -> access.tokens().issue(claims, access.state()));
+                .thenApply(prepared -> {
+                    AuthState latest = access.state();
+                    if (!latest.isEnabled()) {
+                        throw new ServerException(ServerError.AUTH_NOT_ENABLED);
+                    }
+                    return access.tokens().issue(claims, latest);
+                });
     }
 }
