@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,7 +54,7 @@ public final class BackupPruneCommand implements Callable<Integer> {
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         if (options.timelineName().isEmpty()) {
             throw new ConfigException(
                     "The timeline is missing. Add --timeline; 'jangada backup list' shows the names.");
@@ -90,12 +91,15 @@ public final class BackupPruneCommand implements Callable<Integer> {
     }
 
     /** A running cluster moves the end of its timeline in each interval, even if it is idle or its clock is wrong. */
-    private void requireStopped(ArchiveTimeline timeline, Duration pause) throws IOException, InterruptedException {
+    private void requireStopped(ArchiveTimeline timeline, Duration pause) throws IOException {
         spec.commandLine()
                 .getErr()
                 .println("Checking for 3 times " + interval + " (--backup-interval) that its cluster has stopped.");
         for (int i = 0; i < 3; i++) {
-            Thread.sleep(pause.toMillis());
+            long endNanos = System.nanoTime() + pause.toNanos();
+            while (endNanos - System.nanoTime() > 0) {
+                LockSupport.parkNanos(this, endNanos - System.nanoTime());
+            }
             try (BackupArchive later = options.open(url)) {
                 if (!Objects.equals(
                         timeline.end(), later.named(timeline.name().toString()).end())) {

@@ -1,11 +1,11 @@
 package io.jangada.server.data;
 
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.api.internal.UninterruptibleChannel;
 import io.jangada.server.cluster.Rebuild;
 import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,8 +26,8 @@ record NeededIndex(Path folder) {
             PrivateFiles.write(file(), content);
             RealDisk.open(folder).sync();
         }
-        try (FileChannel channel = FileChannel.open(file(), StandardOpenOption.WRITE)) {
-            channel.write(ByteBuffer.wrap(content));
+        try (UninterruptibleChannel channel = UninterruptibleChannel.open(file(), StandardOpenOption.WRITE)) {
+            channel.write(ByteBuffer.wrap(content), 0);
             channel.force(true);
         }
     }

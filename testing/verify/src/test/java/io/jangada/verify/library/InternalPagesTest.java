@@ -60,7 +60,8 @@ final class InternalPagesTest {
         Map<String, List<String>> sources = new HashMap<>();
         for (Path file : SourceTree.files(".java")) {
             String source = SourceTree.read(file);
-            for (Pattern names : file.startsWith(testkit) ? List.of(DECLARATION, PROPERTY) : List.of(DECLARATION)) {
+            boolean hasCheckers = file.startsWith(testkit) || source.startsWith("package io.jangada.verify.history;");
+            for (Pattern names : hasCheckers ? List.of(DECLARATION, PROPERTY) : List.of(DECLARATION)) {
                 for (MatchResult name : names.matcher(source).results().toList()) {
                     sources.computeIfAbsent(name.group(1), key -> new ArrayList<>())
                             .add(source);

@@ -1,6 +1,5 @@
 package io.jangada.verify.manual;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -142,10 +141,8 @@ final class ProceduresTest {
         runOnce(ManualSection.of("backups", "Verify").commands());
         erase(2, 3);
         String status = "jangada status --endpoints 10.0.0.1:2379";
-        String user = requireNonNull(machines.environment.remove("JANGADA_USER"));
         Waiting.until(
                 "no leader", LIMIT, () -> machines.tryTo(1, status).output().contains("no leader"), () -> "");
-        machines.environment.put("JANGADA_USER", user);
         assertThat(machines.tryTo(1, status).output()).contains(" n1 ");
         runOnce(ManualSection.of("backups", "Without a quorum").commands());
 
