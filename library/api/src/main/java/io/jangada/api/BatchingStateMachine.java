@@ -2,6 +2,7 @@ package io.jangada.api;
 
 import io.jangada.core.model.Entry;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine that applies several commands with one call, for example to read their keys from a disk together.
@@ -11,7 +12,7 @@ import java.util.List;
  *
  * @param <R> the result of a command
  */
-public interface BatchingStateMachine<R> extends StateMachine<R> {
+public interface BatchingStateMachine<R extends @Nullable Object> extends StateMachine<R> {
     /**
      * Applies commands in order. The node never waits to fill a batch. It calls {@link #batchApplied(long, long)} after
      * one or more calls of this method.

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node that forwards all calls to another node. Extend it to change some of the methods.
@@ -24,7 +25,7 @@ import java.util.function.UnaryOperator;
  *
  * @param <R> the result of a command
  */
-public abstract class ForwardingNode<R> implements RaftNode<R> {
+public abstract class ForwardingNode<R extends @Nullable Object> implements RaftNode<R> {
     private final RaftNode<R> node;
 
     protected ForwardingNode(RaftNode<R> node) {
@@ -72,12 +73,12 @@ public abstract class ForwardingNode<R> implements RaftNode<R> {
     }
 
     @Override
-    public <Q> CompletableFuture<Q> read(Supplier<? extends Q> query) {
+    public <Q extends @Nullable Object> CompletableFuture<Q> read(Supplier<? extends Q> query) {
         return node.read(query);
     }
 
     @Override
-    public <Q> CompletableFuture<Q> read(ReadLevel level, Supplier<? extends Q> query) {
+    public <Q extends @Nullable Object> CompletableFuture<Q> read(ReadLevel level, Supplier<? extends Q> query) {
         return node.read(level, query);
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.api;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One term in which this node leads its group. A job of {@link RaftNode#whileLeading} gets it. Thread-safe.
@@ -10,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param <R> the result of a command
  */
-public interface Leadership<R> {
+public interface Leadership<R extends @Nullable Object> {
     /** Returns the term. Each later leadership in this group has a higher one. */
     long term();
 

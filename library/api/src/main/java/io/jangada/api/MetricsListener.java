@@ -136,6 +136,17 @@ public interface MetricsListener {
      */
     default void leaderFound(long term, long nanos) {}
 
+    /** An attempt to take a snapshot has failed. Called by the thread that applies commands or writes snapshots. */
+    default void snapshotFailed() {}
+
+    /**
+     * Reports the growth of the log while a snapshot is slow, fails or is not implemented. Called by the thread that
+     * applies commands.
+     *
+     * @param entries the number of applied entries since that snapshot was due; 0 after a success
+     */
+    default void snapshotOverdue(long entries) {}
+
     /** The node has written a snapshot. Called by the thread that writes snapshots. */
     default void snapshotTaken(long bytes, long nanos) {}
 

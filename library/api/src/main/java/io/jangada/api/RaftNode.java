@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running member of a Raft group, which replicates the commands of a {@link StateMachine}.
@@ -37,7 +38,7 @@ import java.util.function.UnaryOperator;
  *
  * @param <R> the result of a command
  */
-public interface RaftNode<R> extends AutoCloseable {
+public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
 
     /**
      * Replicates a command and returns the result of this node's state machine.
@@ -142,10 +143,10 @@ public interface RaftNode<R> extends AutoCloseable {
      * @param query runs on the thread that applies commands, so it needs no locks. Commands wait for it: keep it short.
      *     If it throws an exception, the future fails with that exception
      */
-    <Q> CompletableFuture<Q> read(Supplier<? extends Q> query);
+    <Q extends @Nullable Object> CompletableFuture<Q> read(Supplier<? extends Q> query);
 
     /** Queries the state machine, as {@link #read(Supplier)} does, with another consistency. */
-    <Q> CompletableFuture<Q> read(ReadLevel level, Supplier<? extends Q> query);
+    <Q extends @Nullable Object> CompletableFuture<Q> read(ReadLevel level, Supplier<? extends Q> query);
 
     /**
      * Changes the members of the group. Any node accepts the call and forwards it to the leader.

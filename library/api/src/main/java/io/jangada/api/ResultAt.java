@@ -1,6 +1,7 @@
 package io.jangada.api;
 
 import io.jangada.core.model.LogPosition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a command and the position of its entry in the log.
@@ -10,4 +11,4 @@ import io.jangada.core.model.LogPosition;
  *
  * @param <R> the result of a command
  */
-public record ResultAt<R>(R result, LogPosition position) {}
+public record ResultAt<R extends @Nullable Object>(R result, LogPosition position) {}

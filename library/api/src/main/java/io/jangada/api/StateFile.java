@@ -10,9 +10,9 @@ import java.util.Optional;
 /**
  * An immutable file that is a part of a state.
  *
- * <p>Nothing may write to the file after it has been passed to the node or received from it, because a state machine
- * and its snapshots share files through hard links where the file system supports them. To change a file, write a new
- * one and rename it.
+ * <p>Nothing may write to the file while its snapshot is open. If the state machine
+ * {@linkplain StateMachine#sharesSnapshotFiles shares its files}, nothing may ever write to it: to change it, write a
+ * new one and rename it.
  *
  * <p>If an earlier snapshot has a file with the same name and content, the file is neither stored nor sent again. If it
  * is a hard link to that file, it is not read again either.

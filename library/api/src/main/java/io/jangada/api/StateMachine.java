@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The application state that a group replicates. Every node applies the same commands in the same order, so all nodes
@@ -28,18 +29,19 @@ import java.util.Optional;
  * <ul>
  *   <li><strong>Deterministic</strong>: the effect and the result of a command depend only on the command and the
  *       state. Do not use clocks, random numbers or the iteration order of hash tables.
- *   <li><strong>Exceptions</strong>: an exception stops this node ({@link NodeStatus.Health#FAILED}), because its state
- *       could differ from that of the others. Return a result for a command that every version rejects. Throw an
- *       exception for an unknown command, which a later version may execute.
- *   <li><strong>Threads</strong>: the node makes one call at a time, on one thread. Only {@link #freesSpace} can be
- *       called by any thread. Use {@link RaftNode#read} to query the state on the same thread.
+ *   <li><strong>Exceptions</strong>: an exception in a call that changes the state stops this node
+ *       ({@link NodeStatus.Health#FAILED}), because its state could differ from that of the others. Return a result for
+ *       a command that every version rejects. Throw an exception for an unknown command, which a later version may
+ *       execute.
+ *   <li><strong>Threads</strong>: the node makes one call at a time, on one thread. Only {@link #validateProposal} and
+ *       {@link #freesSpace} can be called by any thread. Use {@link RaftNode#read} to query the state.
  *   <li><strong>Storage</strong>: a state machine in memory implements {@link #snapshot} and {@link #restore}, or the
  *       node applies the whole log at each start. A durable one also implements {@link #lastApplied}.
  * </ul>
  *
  * @param <R> the result of a command, which {@link RaftNode#propose} returns
  */
-public interface StateMachine<R> {
+public interface StateMachine<R extends @Nullable Object> {
 
     /**
      * Returns the index of the last entry whose effects are in the state machine's own durable storage. Store it
@@ -73,6 +75,15 @@ public interface StateMachine<R> {
     default boolean freesSpace(byte[] command) {
         return false;
     }
+
+    /**
+     * Checks a command before this node passes it to the log. Any exception rejects only this command, with a
+     * {@link io.jangada.api.error.CommandRejectedException}. The default accepts all commands.
+     *
+     * <p>Called by the proposing thread, for any bytes, and with an empty array at the start. It must be fast and
+     * thread-safe, and must not modify the array. Check only the command: the state can change before it is applied.
+     */
+    default void validateProposal(byte[] command) throws Exception {}
 
     /**
      * Applies a command and returns its result.
@@ -133,12 +144,22 @@ public interface StateMachine<R> {
      * Commands wait for this method, so it must be fast: copy a small state, or use a snapshot of the storage engine.
      * The node writes the result on another thread.
      *
-     * <p>The node closes a snapshot before it asks for the next one.
+     * <p>The node closes a snapshot before it asks for the next one. An exception fails only this snapshot, so it must
+     * leave the state unchanged.
      *
      * @return the state, or empty if the state machine does not support snapshots. The node then keeps its whole log
      */
     default Optional<StateSnapshot> snapshot() {
         return Optional.empty();
+    }
+
+    /**
+     * Returns whether this state machine never writes to a file that it has put into a snapshot or received from one.
+     * The node then shares such files through hard links, so a write would destroy the snapshot. The default is false:
+     * the node copies them.
+     */
+    default boolean sharesSnapshotFiles() {
+        return false;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.jangada.api;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the state machines of the groups on a host. Several threads can call it at the same time, for different
@@ -9,7 +10,7 @@ import java.io.IOException;
  * @param <R> the result of a command
  */
 @FunctionalInterface
-public interface StateMachineFactory<R> {
+public interface StateMachineFactory<R extends @Nullable Object> {
     /**
      * Returns the state machine of a group, with the data that it has stored. If it is {@link AutoCloseable}, the host
      * closes it with its node.

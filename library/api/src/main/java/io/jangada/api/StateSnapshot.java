@@ -13,8 +13,8 @@ import java.util.List;
  *
  * <ul>
  *   <li>A <em>stream</em>, which {@link #writeTo} writes. This is simple and right for small states.
- *   <li><em>Files</em>, which {@link #files} returns. This is for large states on disk: the node links the files
- *       instead of copying them, and sends a follower only those that it lacks.
+ *   <li><em>Files</em>, which {@link #files} returns. This is for large states on disk: the node sends a follower only
+ *       the files that it lacks. {@link SnapshotFolder} creates them from a folder.
  * </ul>
  *
  * <p>The node calls these methods on one thread at a time, while the state machine applies further commands on another.
@@ -37,7 +37,7 @@ public interface StateSnapshot extends AutoCloseable {
 
     /**
      * Returns the whole state as files, or an empty list to write a stream instead. Called at most once. The files must
-     * exist until {@link #close} and must not change, even after that.
+     * exist until {@link #close} and must not change. The node follows symbolic links.
      */
     default List<StateFile> files() throws IOException {
         return List.of();

@@ -1,5 +1,7 @@
 package io.jangada.api;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Replaces the state machine of a witness: a member that votes and stores the log, but has no state. Two full members
  * and a witness tolerate the loss of any one node.
@@ -9,7 +11,7 @@ package io.jangada.api;
  *
  * @param <R> the result of a command on the full members
  */
-public final class Witness<R> implements StateMachine<R> {
+public final class Witness<R extends @Nullable Object> implements StateMachine<R> {
     /** Creates the replacement for one node. */
     public Witness() {}
 

@@ -3,8 +3,11 @@ package io.jangada.storage;
 import static io.jangada.storage.snapshot.ExportedContent.damaged;
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.GroupId;
+import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.ChunkStream;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
@@ -17,6 +20,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.format.Checksum;
 import io.jangada.storage.snapshot.ExportedContent;
+import io.jangada.storage.snapshot.Manifest;
 import io.jangada.storage.snapshot.SnapshotFingerprint;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -26,6 +30,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +49,15 @@ public final class PortableSnapshot {
     private static final int CHECKSUM_BYTES = 4;
     private static final int MAX_HEADER_BYTES = 1 << 20;
     private static final int PIECE_BYTES = 256 << 10;
+    private static final MembershipAt NO_MEMBERS = new MembershipAt(0, Membership.NONE);
 
     private final SnapshotMeta meta;
+    private final int groupField;
     private final InputStream content;
     private boolean stored;
 
-    private PortableSnapshot(SnapshotMeta meta, InputStream content) {
+    private PortableSnapshot(SnapshotMeta meta, int groupField, InputStream content) {
+        this.groupField = groupField;
         this.meta = meta;
         this.content = content;
     }
@@ -60,7 +68,26 @@ public final class PortableSnapshot {
      */
     public static InputStream export(SnapshotStore store, SnapshotMeta snapshot) {
         requireNonNull(store, "store");
-        return new Exported(store, snapshot, header(requireNonNull(snapshot, "snapshot")));
+        return new Exported(store, snapshot, header(requireNonNull(snapshot, "snapshot"), 0));
+    }
+
+    /** Returns a stream as {@link #export(SnapshotStore, SnapshotMeta)} does, which also names its group. */
+    public static InputStream export(SnapshotStore store, SnapshotMeta snapshot, GroupId group) {
+        return new Exported(requireNonNull(store, "store"), snapshot, header(snapshot, fieldOf(group)));
+    }
+
+    /** Earlier releases write a positive length to this field and never read it, so they can restore the file. */
+    private static int fieldOf(GroupId group) {
+        long id = group.value();
+        return Integer.MIN_VALUE
+                | (id >>> 31 == 0
+                        ? (int) id
+                        : Checksum.of(ByteBuffer.allocate(8).putLong(id), 0, 8));
+    }
+
+    /** Returns whether this snapshot names another group than this one. Those before release 0.6.0 name none. */
+    public boolean namesOtherGroup(GroupId group) {
+        return groupField < 0 && groupField != fieldOf(group);
     }
 
     /**
@@ -70,8 +97,8 @@ public final class PortableSnapshot {
      * @param file is created or replaced
      */
     public static void write(StateSnapshot state, Path file) throws IOException {
-        MembershipAt none = new MembershipAt(0, Membership.NONE);
-        byte[] placeholder = header(new SnapshotMeta(1, 1, none, 0, 0));
+
+        byte[] placeholder = header(new SnapshotMeta(1, 1, NO_MEMBERS, 0, 0), 0);
         try (OutputStream out = new BufferedOutputStream(PrivateFiles.replace(file))) {
             out.write(placeholder);
             state.writeTo(out);
@@ -85,11 +112,11 @@ public final class PortableSnapshot {
             }
             long sizeBytes = channel.size() - placeholder.length;
             Channels.newOutputStream(channel.position(0))
-                    .write(header(new SnapshotMeta(1, 1, none, sizeBytes, fingerprint.value())));
+                    .write(header(new SnapshotMeta(1, 1, NO_MEMBERS, sizeBytes, fingerprint.value()), 0));
         }
     }
 
-    private static byte[] header(SnapshotMeta snapshot) {
+    private static byte[] header(SnapshotMeta snapshot, int groupField) {
         byte[] members = MembershipCodec.encode(snapshot.membership().membership());
         int length = FIXED_BYTES + members.length + CHECKSUM_BYTES;
         ByteBuffer bytes = ByteBuffer.allocate(length);
@@ -97,7 +124,9 @@ public final class PortableSnapshot {
         bytes.putLong(snapshot.index()).putLong(snapshot.term());
         bytes.putLong(snapshot.membership().index());
         bytes.putLong(snapshot.sizeBytes()).putLong(snapshot.fingerprint());
-        bytes.putInt(snapshot.manifestBytes()).putInt(members.length).put(members);
+        bytes.putInt(snapshot.manifestBytes())
+                .putInt(groupField < 0 ? groupField : members.length)
+                .put(members);
         bytes.putInt(Checksum.of(bytes, 0, length - CHECKSUM_BYTES));
         return bytes.array();
     }
@@ -141,6 +170,7 @@ public final class PortableSnapshot {
                             bytes.getLong(40),
                             bytes.getLong(48),
                             bytes.getInt(56)),
+                    bytes.getInt(60),
                     in);
         } catch (IllegalArgumentException e) {
             IOException damage = damaged("its header is invalid (" + e.getMessage() + ")");
@@ -181,11 +211,7 @@ public final class PortableSnapshot {
      */
     public SnapshotMeta storeIn(SnapshotStore store, long index, long term, MembershipAt membership)
             throws IOException {
-        if (stored) {
-            throw new IllegalStateException(
-                    "The content of this snapshot has already been read. Open the stream again");
-        }
-        stored = true;
+        consume();
         SnapshotMeta target =
                 new SnapshotMeta(index, term, membership, meta.sizeBytes(), meta.fingerprint(), meta.manifestBytes());
         long at = 0;
@@ -205,6 +231,47 @@ public final class PortableSnapshot {
             throw damaged("its content does not match its checksums");
         }
         return target;
+    }
+
+    private void consume() {
+        if (stored) {
+            throw new IllegalStateException(
+                    "The content of this snapshot has already been read. Open the stream again");
+        }
+        stored = true;
+    }
+
+    /**
+     * Writes a verified copy with further content, from which a new group can start. Can be called once.
+     *
+     * @param first becomes the start of the stream, or a further file if the snapshot consists of files
+     * @param file must not exist
+     */
+    public void writeWith(StateFile first, Path file) throws IOException {
+        consume();
+        Files.createFile(file, PrivateFiles.fileAttributes(file));
+        ExportedContent source = new ExportedContent(meta, content);
+        try (InputStream in = first.open()) {
+            byte[] added = in.readAllBytes();
+            StateSnapshot both = source.after(added);
+            if (!meta.inFiles()) {
+                write(both, file);
+                return;
+            }
+            Manifest manifest = source.manifest().after(first.name(), added);
+            byte[] list = manifest.encoded();
+            try (OutputStream out = PrivateFiles.replace(file)) {
+                out.write(header(
+                        new SnapshotMeta(
+                                1, 1, NO_MEMBERS, manifest.contentBytes(), SnapshotFingerprint.of(list), list.length),
+                        0));
+                out.write(list);
+                both.writeTo(out);
+            }
+        } catch (Throwable e) {
+            FolderTree.deleteIfPossible(file);
+            throw e;
+        }
     }
 
     private void skip(long bytes) throws IOException {

@@ -31,6 +31,7 @@ import io.jangada.storage.snapshot.StoredSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -163,6 +164,11 @@ public final class SnapshotFiles implements SnapshotStore {
         for (StateFile file : state.files()) {
             parts.requireUndamaged(file);
         }
+    }
+
+    @Override
+    public Optional<Path> workFolder() {
+        return disk.path(FileNames.LOCK).map(Path::getParent);
     }
 
     @Override

@@ -19,6 +19,7 @@ public abstract sealed class RaftException extends RuntimeException
         permits NotLeaderException,
                 OverloadedException,
                 CommandTooLargeException,
+                CommandRejectedException,
                 OutcomeUnknownException,
                 ReadTimeoutException,
                 ChangeRefusedException,
@@ -47,8 +48,8 @@ public abstract sealed class RaftException extends RuntimeException
      * attempt can succeed. After a {@link NodeClosedException} or {@link NodeFailedException}, send it to another node.
      * After a {@link SessionExpiredException}, send it in another session.
      *
-     * <p>Returns false for an {@link OutcomeUnknownException}, and for a {@link CommandTooLargeException}, because the
-     * same command is too large each time. {@link #hadNoEffect} distinguishes them.
+     * <p>Returns false for an {@link OutcomeUnknownException}, and for a {@link CommandTooLargeException} or
+     * {@link CommandRejectedException}, which each attempt would get. {@link #hadNoEffect} distinguishes them.
      */
     public final boolean safeToRetry() {
         return safeToRetry;

@@ -74,8 +74,8 @@ public final class PrivateFiles {
 
     /** Copies a file of a state. If it is immutable and the file system allows it, creates a hard link instead. */
     public static void linkOrCopy(StateFile file, Path target, boolean immutable) throws IOException {
-        Path source = file.path().orElse(null);
-        if (source == null || !immutable || !tryLink(target, source)) {
+        Path source = immutable ? file.path().orElse(null) : null;
+        if (source == null || !tryLink(target, source)) {
             try (InputStream in = file.open();
                     OutputStream out = replace(target)) {
                 in.transferTo(out);
@@ -86,7 +86,8 @@ public final class PrivateFiles {
     /** Creates a hard link. Returns false after any failure, usually because the file systems differ. */
     public static boolean tryLink(Path link, Path existing) {
         try {
-            Files.createLink(link, existing);
+            // A link to a symbolic link would not keep the content.
+            Files.createLink(link, existing.toRealPath());
             return true;
         } catch (IOException | UnsupportedOperationException e) {
             return false;

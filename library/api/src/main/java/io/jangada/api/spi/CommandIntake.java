@@ -5,6 +5,7 @@ import io.jangada.api.RaftNode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node that also accepts commands without copying them, each with its own timeout. For code that creates the array
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param <R> the result of a command
  */
-public interface CommandIntake<R> extends RaftNode<R> {
+public interface CommandIntake<R extends @Nullable Object> extends RaftNode<R> {
 
     /**
      * Replicates a command, as {@link RaftNode#propose(byte[])} does.

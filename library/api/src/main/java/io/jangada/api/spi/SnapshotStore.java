@@ -9,6 +9,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -113,6 +114,14 @@ public interface SnapshotStore extends AutoCloseable {
     default HeldFiles openFiles(SnapshotMeta snapshot) throws IOException {
         throw new IOException("Cannot open the snapshot at index " + snapshot.index()
                 + ": this store does not support snapshots of files");
+    }
+
+    /**
+     * Returns the folder in which the node creates temporary folders for its state machine. A crash can leave them,
+     * with names of the form {@code jangada-state-*.tmp}. If the result is empty, the node uses {@code java.io.tmpdir}.
+     */
+    default Optional<Path> workFolder() {
+        return Optional.empty();
     }
 
     /** The files of a snapshot. They are not deleted before this object is closed. */

@@ -1,5 +1,6 @@
 package io.jangada.storage.file;
 
+import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.core.model.SnapshotMeta;
 import java.util.HexFormat;
 import java.util.List;
@@ -109,6 +110,7 @@ public final class FileNames {
                         && !SPARE.matcher(name).matches()
                         && !SNAPSHOT.matcher(name).matches()
                         && !PART.matcher(name).matches()
+                        && !SnapshotCalls.isWorkFolder(name)
                         && !List.of(
                                         LOCK,
                                         IDENTITY,

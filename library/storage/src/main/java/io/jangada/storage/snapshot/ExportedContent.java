@@ -1,9 +1,11 @@
 package io.jangada.storage.snapshot;
 
+import io.jangada.api.StateSnapshot;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -51,13 +53,10 @@ public final class ExportedContent implements Backup {
     }
 
     private Piece nextOfFile(int maxBytes) throws IOException {
-        if (manifest == null) {
-            manifest = readManifest();
-        }
-        List<SnapshotPart> files = manifest.parts();
+        List<SnapshotPart> files = manifest().parts();
         SnapshotPart file = files.get(completeFiles);
-        long end = manifest.startOf(completeFiles + 1);
-        long position = offset - manifest.startOf(completeFiles);
+        long end = manifest().startOf(completeFiles + 1);
+        long position = offset - manifest().startOf(completeFiles);
         byte[] bytes = readTo(end, maxBytes);
         verify(file, position, bytes);
         if (offset == end) {
@@ -79,6 +78,30 @@ public final class ExportedContent implements Backup {
                 chunk.reset();
             }
         }
+    }
+
+    /** Returns the manifest of a snapshot of files. */
+    public Manifest manifest() throws IOException {
+        if (manifest == null) {
+            manifest = readManifest();
+        }
+        return manifest;
+    }
+
+    /** Returns a state that writes these bytes, and then the stream or all files. */
+    public StateSnapshot after(byte[] first) {
+        return new StateSnapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                out.write(first);
+                for (Piece piece = next(1 << 16); piece != null; piece = next(1 << 16)) {
+                    out.write(piece.bytes());
+                }
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     private Manifest readManifest() throws IOException {

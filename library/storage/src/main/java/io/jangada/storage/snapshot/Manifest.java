@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The list of the state files in a snapshot, with their identities and checksums. The content of such a snapshot is the
@@ -154,6 +155,16 @@ public final class Manifest {
                 HexFormat.of().formatHex(identity),
                 chunkBytes,
                 checksums);
+    }
+
+    /** Returns a manifest in which these files follow a further one. */
+    public Manifest after(String name, byte[] content) {
+        int chunkBytes = parts.get(0).chunkBytes();
+        PartHasher hasher = PartHasher.withDigest(chunkBytes);
+        for (int at = 0; at < content.length; at += chunkBytes) {
+            hasher.add(ByteBuffer.wrap(content, at, Math.min(chunkBytes, content.length - at)));
+        }
+        return of(Stream.concat(Stream.of(hasher.finish(name)), parts.stream()).toList(), chunkBytes);
     }
 
     List<SnapshotPart> parts() {

@@ -96,7 +96,8 @@ public final class PartStore {
             }
         }
         for (SnapshotPart part : candidates) {
-            if (hasContentOf(part, file)) {
+            // An earlier release may have linked a file that the state machine does not share.
+            if ((path != null || !disk.isShared(part.fileName())) && hasContentOf(part, file)) {
                 // A link frees the space of the copy, and the next snapshot need not compare the files.
                 if (stageLink(file)) {
                     try (DiskFile linked = disk.open(FileNames.PART_STAGED)) {

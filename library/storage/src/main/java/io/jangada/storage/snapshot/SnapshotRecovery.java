@@ -2,6 +2,8 @@ package io.jangada.storage.snapshot;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import io.jangada.api.internal.FolderTree;
+import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.CorruptSnapshotException;
 import io.jangada.storage.StorageRefusedException;
@@ -98,6 +100,8 @@ public final class SnapshotRecovery {
     public SnapshotCatalog run(long coveredIndex) throws IOException {
         names = disk.list();
         LogFolder.deleteIfPresent(disk, names, List.of(FileNames.SNAPSHOT_STAGED, FileNames.PART_STAGED));
+        names.stream().filter(SnapshotCalls::isWorkFolder).forEach(name -> disk.path(name)
+                .ifPresent(FolderTree::deleteIfPossible));
         SnapshotCatalog catalog = new SnapshotCatalog();
         List<String> newestFirst = new ArrayList<>(FileNames.snapshotsIn(names));
         newestFirst.sort((one, other) -> other.compareTo(one));
