@@ -108,6 +108,11 @@ public final class ReplicatedFiles implements StateMachine<String> {
     }
 
     @Override
+    public boolean sharesSnapshotFiles() {
+        return true;
+    }
+
+    @Override
     public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
         makeEmpty(current);
         for (StateFile file : files) {

@@ -46,7 +46,7 @@ public final class HostBuilder {
     HostBuilder() {}
 
     /** Calls {@link #stateMachines(StateMachineFactory, BiConsumer)} with the default settings. */
-    public <R> HostBuilder stateMachines(StateMachineFactory<R> machines) {
+    public <R extends @Nullable Object> HostBuilder stateMachines(StateMachineFactory<R> machines) {
         return stateMachines(machines, (group, builder) -> {});
     }
 
@@ -56,7 +56,8 @@ public final class HostBuilder {
      *
      * @param settings changes the builder of a group. It must not start the node
      */
-    public <R> HostBuilder stateMachines(StateMachineFactory<R> machines, BiConsumer<GroupId, Jangada<?>> settings) {
+    public <R extends @Nullable Object> HostBuilder stateMachines(
+            StateMachineFactory<R> machines, BiConsumer<GroupId, Jangada<?>> settings) {
         factory = requireNonNull(machines, "machines");
         groupSettings = requireNonNull(settings, "settings");
         return this;

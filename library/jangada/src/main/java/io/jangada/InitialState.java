@@ -3,6 +3,7 @@ package io.jangada;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.FirstIdentity;
+import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
@@ -103,15 +104,7 @@ final class InitialState {
 
     private static void restore(StateMachine<?> machine, SnapshotStore store, SnapshotMeta at) throws IOException {
         try {
-            if (at.inFiles()) {
-                try (SnapshotStore.HeldFiles state = store.openFiles(at)) {
-                    machine.restoreFiles(at.index(), at.term(), state.files());
-                }
-            } else {
-                try (InputStream state = store.open(at)) {
-                    machine.restore(at.index(), at.term(), state);
-                }
-            }
+            SnapshotCalls.restore(machine, store, at);
         } catch (Throwable e) {
             throw new IOException(
                     "the state machine cannot restore the backup: " + e + ". Use a backup of this application", e);

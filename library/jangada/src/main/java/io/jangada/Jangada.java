@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-public final class Jangada<R> {
+public final class Jangada<R extends @Nullable Object> {
     /** Null if the node runs on a host. */
     private final @Nullable StateMachine<R> stateMachine;
 
@@ -78,7 +78,7 @@ public final class Jangada<R> {
     }
 
     /** Returns a builder for a node that replicates a state machine. Each node needs its own state machine object. */
-    public static <R> Jangada<R> builder(StateMachine<R> stateMachine) {
+    public static <R extends @Nullable Object> Jangada<R> builder(StateMachine<R> stateMachine) {
         return new Jangada<>(
                 requireNonNull(stateMachine, "stateMachine"), new NodeSettings(), new StoreSettings(), null, null);
     }
@@ -372,6 +372,15 @@ public final class Jangada<R> {
      */
     public Jangada<R> clockDriftPercent(int percent) {
         return checked(() -> settings.options = settings.options.withClockDriftPercent(percent));
+    }
+
+    /**
+     * Skips committed commands that stop all members, as the system property {@code jangada.skipEntries} does. Copy the
+     * codes from the error of a stopped node, and set them on all members.
+     */
+    public Jangada<R> skipEntries(String codes) {
+        settings.skippedEntries = requireNonNull(codes, "codes");
+        return this;
     }
 
     /** Sets when this node takes snapshots, if its state machine supports them. */

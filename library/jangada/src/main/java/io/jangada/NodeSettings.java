@@ -36,6 +36,7 @@ final class NodeSettings {
     Duration requestTimeout = Duration.ofSeconds(5);
     boolean stopsWhenRemoved;
     boolean closesStateMachine;
+    String skippedEntries = "";
 
     /** Returns the defaults on a host, where each group keeps less of its log in memory and on disk. */
     static NodeSettings forManyGroups() {

@@ -58,6 +58,7 @@ final class NodeStart {
             ports = ListedStart.withSurvey(site.portsOf(config, ports), settings, stores.initialState, site);
             LocalNode<R> node = LocalNode.assemble(config, ports, stateMachine, site.newSeed());
             onFailure.add(node::close);
+            node.skipEntries(settings.skippedEntries);
             if (initial.voters().size() == 1
                     && !(opened.folder() instanceof MemoryDisk)
                     && site.clock().equals(Clock.SYSTEM)

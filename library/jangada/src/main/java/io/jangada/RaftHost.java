@@ -87,7 +87,7 @@ public final class RaftHost implements AutoCloseable {
      *
      * @param group the same on all members; not 0
      */
-    public <R> Jangada<R> group(GroupId group, StateMachine<R> stateMachine) {
+    public <R extends @Nullable Object> Jangada<R> group(GroupId group, StateMachine<R> stateMachine) {
         requireNonNull(stateMachine, "stateMachine");
         return builderOf(group, id -> stateMachine);
     }
@@ -231,8 +231,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /** Calls {@link #startGroups(Function, BiConsumer)} with the default settings. */
-    public <R> Map<GroupId, RaftNode<R>> startGroups(Function<GroupId, ? extends StateMachine<R>> stateMachines)
-            throws IOException {
+    public <R extends @Nullable Object> Map<GroupId, RaftNode<R>> startGroups(
+            Function<GroupId, ? extends StateMachine<R>> stateMachines) throws IOException {
         return startGroups(stateMachines, (group, builder) -> {});
     }
 
@@ -244,7 +244,7 @@ public final class RaftHost implements AutoCloseable {
      * @return the nodes that this call has started, ordered by id
      * @throws IOException if any group cannot start. All others run then; {@link #node} returns them
      */
-    public <R> Map<GroupId, RaftNode<R>> startGroups(
+    public <R extends @Nullable Object> Map<GroupId, RaftNode<R>> startGroups(
             Function<GroupId, ? extends StateMachine<R>> stateMachines, BiConsumer<GroupId, Jangada<R>> settings)
             throws IOException {
         requireNonNull(stateMachines, "stateMachines");

@@ -23,6 +23,9 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 /** A node that owns its storage and transport, and closes them. */
 final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R> {
@@ -33,6 +36,7 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     private final Resources services;
 
     private final Resources files;
+    private final AtomicBoolean closesLater = new AtomicBoolean();
     private volatile Runnable afterClose = () -> {};
 
     RunningNode(
@@ -88,7 +92,8 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
         if (status.isSuspect(status.raft().self())) {
             throw new SnapshotFailedException("Cannot export the snapshot: " + status.divergence(), null);
         }
-        InputStream content = PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"));
+        InputStream content =
+                PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"), group().orElse(GroupId.FIRST));
         return new InputStream() {
             @Override
             public int read() throws IOException {
@@ -146,10 +151,11 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     private void closeParts() {
         Resources all = new Resources();
         // If a thread still waits for a hanging disk, the folder stays locked, so that no other node writes to it.
-        // A later call closes the files.
         if (!node.usesPorts()) {
             all.add(afterClose::run);
             all.add(files);
+        } else {
+            closeFilesLater();
         }
         all.add(services);
         try {
@@ -158,6 +164,21 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
             throw GroupErrors.named(
                     group().orElse(null),
                     new UncheckedIOException("Cannot close the data folder. The next start verifies it", e));
+        }
+    }
+
+    private void closeFilesLater() {
+        if (closesLater.compareAndSet(false, true)) {
+            Thread thread = new Thread(
+                    () -> {
+                        while (node.usesPorts()) {
+                            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+                        }
+                        closeParts();
+                    },
+                    "jangada-close-files");
+            thread.setDaemon(true);
+            thread.start();
         }
     }
 }

@@ -27,11 +27,13 @@ final class NodeMeters implements MetricsListener {
     private final Timer loop;
     private final Timer leaderless;
     private final Counter reads;
+    private final Counter failedSnapshots;
     private final Map<RoleName, Counter> roles = new EnumMap<>(RoleName.class);
     private volatile int openCommands;
     private volatile long unappliedEntries;
     private volatile double queueFill;
     private volatile double receivedPart;
+    private volatile long overdueEntries;
 
     /** The meters of the stages of a command. */
     private record CommandMeters(DistributionSummary batch, Timer queue, Timer replication, Timer duration) {}
@@ -69,6 +71,12 @@ final class NodeMeters implements MetricsListener {
         this.loop = registry.timer("jangada.loop", "Working time of the event loop");
         this.leaderless = registry.timer("jangada.leaderless", "Time from the last contact with a leader to the next");
         this.reads = registry.counter("jangada.reads", Tags.empty(), "Reads that needed the leader");
+        this.failedSnapshots = registry.counter("jangada.snapshot.failed", Tags.empty(), "Snapshots that have failed");
+        registry.gauge(
+                "jangada.snapshot.overdue",
+                Tags.empty(),
+                "Entries since an unfinished snapshot was due",
+                () -> overdueEntries);
         for (RoleName role : RoleName.values()) {
             String tag = role.name().toLowerCase(Locale.ROOT);
             roles.put(role, registry.counter("jangada.roles", Tags.of("role", tag), "Changes to this role"));
@@ -179,6 +187,16 @@ final class NodeMeters implements MetricsListener {
     @Override
     public void leaderFound(long term, long nanos) {
         leaderless.record(nanos, NANOSECONDS);
+    }
+
+    @Override
+    public void snapshotFailed() {
+        failedSnapshots.increment();
+    }
+
+    @Override
+    public void snapshotOverdue(long entries) {
+        overdueEntries = entries;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.jangada.rocksdb;
 
 import io.jangada.api.StateMachine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands and queries of a state machine whose whole state is in RocksDB. It must be deterministic, and must keep
@@ -9,7 +10,7 @@ import io.jangada.api.StateMachine;
  * @param <R> the result of a command
  */
 @FunctionalInterface
-public interface RocksLogic<R> {
+public interface RocksLogic<R extends @Nullable Object> {
     /**
      * Applies a command. An exception stops the node, so throw one for an unknown command, and return a result for a
      * command that every version rejects.
@@ -20,6 +21,9 @@ public interface RocksLogic<R> {
     default byte[] query(byte[] query, RocksBatch data) {
         throw new UnsupportedOperationException(getClass().getName() + " has no queries. Implement RocksLogic.query");
     }
+
+    /** See {@link StateMachine#validateProposal}. The default accepts all commands. */
+    default void validateProposal(byte[] command) throws Exception {}
 
     /** See {@link StateMachine#freesSpace}. The default is false. */
     default boolean freesSpace(byte[] command) {

@@ -29,7 +29,8 @@ import org.rocksdb.Options;
  *
  * @param <R> the result of a command
  */
-public final class RocksStateMachine<R> implements DurableStateMachine<R>, Queryable, Closeable {
+public final class RocksStateMachine<R extends @Nullable Object>
+        implements DurableStateMachine<R>, Queryable, Closeable {
     private final Path folder;
     private final Options options;
     private final RocksMemory memory;
@@ -110,7 +111,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
     }
 
     /** Reads the data. For a consistent result, call this in {@link io.jangada.api.RaftNode#read}. */
-    public <T> T read(Function<RocksBatch, T> query) {
+    public <T extends @Nullable Object> T read(Function<RocksBatch, T> query) {
         return with(false, query);
     }
 
@@ -128,6 +129,16 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
     @Override
     public int stateMachineVersion() {
         return logic.stateMachineVersion();
+    }
+
+    @Override
+    public boolean sharesSnapshotFiles() {
+        return true;
+    }
+
+    @Override
+    public void validateProposal(byte[] command) throws Exception {
+        logic.validateProposal(command);
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
@@ -170,7 +171,8 @@ public final class RocksStore implements AutoCloseable {
      *
      * @throws IllegalStateException if it is open already
      */
-    public <R> RocksStateMachine<R> open(GroupId group, RocksLogic<R> logic) throws IOException {
+    public <R extends @Nullable Object> RocksStateMachine<R> open(GroupId group, RocksLogic<R> logic)
+            throws IOException {
         requireNonNull(logic, "logic");
         claim(group);
         try {
@@ -193,12 +195,13 @@ public final class RocksStore implements AutoCloseable {
     }
 
     /** Returns a factory for a host whose groups have no sessions. */
-    public <R> StateMachineFactory<R> stateMachines(RocksLogic<R> logic) {
+    public <R extends @Nullable Object> StateMachineFactory<R> stateMachines(RocksLogic<R> logic) {
         return new Factory<>(requireNonNull(logic, "logic"), machine -> machine);
     }
 
     /** Returns a factory for a host whose groups have sessions with the default limits, as remote clients need. */
-    public <R> StateMachineFactory<SessionReply<R>> withSessions(RocksLogic<R> logic, ResultCodec<R> codec) {
+    public <R extends @Nullable Object> StateMachineFactory<SessionReply<R>> withSessions(
+            RocksLogic<R> logic, ResultCodec<R> codec) {
         requireNonNull(codec, "codec");
         return new Factory<>(requireNonNull(logic, "logic"), machine -> new SessionStateMachine<>(machine, codec));
     }

@@ -84,6 +84,7 @@ record BuilderSettings(JangadaProperties properties, GroupProperties group, Bean
 
     void applyToGroup(Jangada<?> builder) {
         builder.leaseReads(properties.leaseReads()).membersMoved(group.moved());
+        builder.skipEntries(group.skipEntries());
         set("request-timeout", properties.requestTimeout(), builder::requestTimeout);
         set("clock-drift-percent", properties.clockDriftPercent(), builder::clockDriftPercent);
         set("disk-reserve", properties.diskReserve().toBytes(), builder::diskReserve);

@@ -12,6 +12,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param remove Addresses (host:port) whose members leave the group. Omit them from the members.
  * @param recover Recovery code of the instance that continues alone after the loss of a quorum. Can lose commands.
  * @param moved Whether the configured addresses replace those that the group has stored.
+ * @param skipEntries Codes of committed commands that stop all members, from their error. The group skips them.
  */
 @ConfigurationProperties(prefix = GroupProperties.PREFIX, ignoreUnknownFields = false)
 record GroupProperties(
@@ -19,7 +20,8 @@ record GroupProperties(
         @DefaultValue("") String self,
         @DefaultValue List<String> remove,
         @DefaultValue("") String recover,
-        @DefaultValue("false") boolean moved) {
+        @DefaultValue("false") boolean moved,
+        @DefaultValue("") String skipEntries) {
     static final String PREFIX = "jangada-group";
     static final String MEMBERS = PREFIX + ".members";
 }

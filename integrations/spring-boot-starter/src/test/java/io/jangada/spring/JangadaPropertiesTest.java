@@ -48,7 +48,7 @@ class JangadaPropertiesTest {
     void anErrorNamesThePropertyAndTheRemedy(String name, String value, String reported, String remedy) {
         BuilderSettings settings = new BuilderSettings(
                 bind(name, value),
-                new GroupProperties(List.of(), "", List.of(), "", false),
+                new GroupProperties(List.of(), "", List.of(), "", false, ""),
                 new DefaultListableBeanFactory());
         assertThatThrownBy(() -> settings.applyTo(Jangada.builder(new StarterTest.Counter())))
                 .hasMessageContainingAll("jangada." + reported + " ", remedy);

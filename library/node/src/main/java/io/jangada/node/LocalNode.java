@@ -30,6 +30,7 @@ import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.EntrySkips;
 import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.StateRestorer;
@@ -70,7 +71,6 @@ import io.jangada.node.request.RestoreRequest;
 import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.UserCalls;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +79,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a group in this process.
@@ -88,7 +89,7 @@ import java.util.function.UnaryOperator;
  *
  * @param <R> the result of a command
  */
-public final class LocalNode<R> implements CommandIntake<R> {
+public final class LocalNode<R extends @Nullable Object> implements CommandIntake<R> {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
     /** The interfaces to the disk, the network and the clock. The node closes none of them. */
@@ -144,10 +145,11 @@ public final class LocalNode<R> implements CommandIntake<R> {
         SnapshotTrigger trigger =
                 new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
         Journal journal = new Journal(ports.storage(), inbox, meters, clock);
-        this.applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters);
+        EntrySkips skips = new EntrySkips(initial.group(), ports.storage(), checks.skips);
+        this.applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters, skips);
         BackgroundWorker background =
                 new BackgroundWorker(ports.storage(), ports.snapshots(), inbox, observers, meters);
-        background.onSnapshotUnreadable(this::replaceSnapshot);
+        background.onSnapshotUnreadable(this::takeSnapshot);
 
         OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);
         EffectExecutor<R> executor =
@@ -175,7 +177,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
      *
      * @param seed the seed for random timeouts; must differ between nodes and between runs
      */
-    public static <R> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
+    public static <R extends @Nullable Object> LocalNode<R> assemble(
+            NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
         ports.transport()
                 .register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop.survey, node.checks));
@@ -265,9 +268,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
     @Override
     public List<CompletableFuture<R>> proposeAll(List<byte[]> commands) {
-        List<byte[]> all = new ArrayList<>(requireNonNull(commands, "commands"));
-        all.forEach(command -> requireNonNull(command, "commands contains null"));
-        return writer.proposeAll(all);
+        return writer.proposeAll(requireNonNull(commands, "commands"));
     }
 
     @Override
@@ -286,12 +287,12 @@ public final class LocalNode<R> implements CommandIntake<R> {
     }
 
     @Override
-    public <Q> CompletableFuture<Q> read(Supplier<? extends Q> query) {
+    public <Q extends @Nullable Object> CompletableFuture<Q> read(Supplier<? extends Q> query) {
         return read(ReadLevel.LINEARIZABLE, query);
     }
 
     @Override
-    public <Q> CompletableFuture<Q> read(ReadLevel level, Supplier<? extends Q> query) {
+    public <Q extends @Nullable Object> CompletableFuture<Q> read(ReadLevel level, Supplier<? extends Q> query) {
         requireNonNull(level, "level");
         Request.Read<Q> read =
                 new Request.Read<>(level, requireNonNull(query, "query"), deadlineNanos(config.requestTimeout()));
@@ -376,9 +377,9 @@ public final class LocalNode<R> implements CommandIntake<R> {
         inbox.report(new Inbox.ReplaceBy(StateReplacement.requireNewest(stored, applier)));
     }
 
-    /** Takes a new snapshot at once, because a follower waits for one and the newest is unreadable. */
-    private void replaceSnapshot() {
-        takeSnapshot();
+    /** Adds to the system property {@code jangada.skipEntries} for this node. Call it before the start. */
+    public void skipEntries(String codes) {
+        applier.skips.add(codes);
     }
 
     @Override

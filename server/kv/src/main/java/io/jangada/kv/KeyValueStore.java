@@ -459,4 +459,9 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     public void close() {
         writer.close();
     }
+
+    @Override
+    public boolean sharesSnapshotFiles() {
+        return true;
+    }
 }

@@ -185,10 +185,12 @@ final class StoreWriter {
         requireBetweenRuns();
         Generation current = generations.current();
         boolean asFiles = generations.format().usesFiles();
+        failed = true; // The node continues after an exception, but a failed write must not be retried.
         if (asFiles) {
             current.views().markUseOfFiles();
         }
         current.catchUp(applied);
+        failed = false;
         return Optional.of(new StoreSnapshot(generations.acquire(), current.engine(), asFiles));
     }
 

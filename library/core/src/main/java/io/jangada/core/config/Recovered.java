@@ -32,7 +32,8 @@ public record Recovered(LogState log, @Nullable SnapshotMeta snapshot, long appl
             throw new IllegalArgumentException("the state machine has applied entries up to " + applied
                     + ", but the log has " + log.firstIndex() + ".." + log.lastIndex()
                     + (snapshot == null ? "" : " and the snapshot ends at " + base)
-                    + "; the files belong to different nodes or times");
+                    + "; the files belong to different nodes or times. If the data folder of the node was erased,"
+                    + " also move the storage of the state machine away: the other members then send the state");
         }
     }
 

@@ -27,7 +27,15 @@ public record StateNotice(NodeId from, NodeId to, Kind kind, long id, int format
         /** Asks for the version of the state machine. */
         VERSION_QUERY(6),
         /** The version of the sender is {@code value}. */
-        VERSION(7);
+        VERSION(7),
+        /** Asks whether the receiver waits to skip the command whose index is {@code id}. */
+        SKIP_QUERY(8),
+        /** The {@code value} is 1 if the sender waits to skip the command, 2 if it has applied it, and otherwise 0. */
+        SKIP(9),
+        /** Asks for the clock. */
+        CLOCK_QUERY(10),
+        /** The clock of the sender is {@code value}, in milliseconds since 1970. */
+        CLOCK(11);
 
         private final int code;
 

@@ -1,7 +1,6 @@
 package io.jangada.node.apply;
 
 import io.jangada.api.StateMachine;
-import io.jangada.api.Timers;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.core.model.Entry;
@@ -22,8 +21,10 @@ import io.jangada.node.thread.Outbox;
 import io.jangada.node.thread.SignalledWorker;
 import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -45,7 +46,9 @@ public final class Applier<R> extends SignalledWorker {
 
     private static final int READ_BYTES = 1 << 20;
 
-    private final MachineCalls<R> machine;
+    public final EntrySkips skips;
+    public final CommandChecks commands;
+    final MachineCalls<R> machine;
     private final Stores ports;
     private final Inbox<R> inbox;
     private final SnapshotTrigger trigger;
@@ -53,6 +56,7 @@ public final class Applier<R> extends SignalledWorker {
     private final StateRestorer restorer;
     private final UserCalls calls = new UserCalls();
     private final ApplyQueue<R> queue = new ApplyQueue<>();
+    private final Queue<ApplyQueue.Commit<R>> commits = new ArrayDeque<>(1);
     private final WaitingRequests<R> requests;
     private final ApplyTimer timer;
     private final AtomicLong entryBytes = new AtomicLong();
@@ -65,7 +69,6 @@ public final class Applier<R> extends SignalledWorker {
     /** The last entry whose effects are visible: its batch is complete. */
     private volatile long appliedIndex;
 
-    private volatile long nextTimerMillis = Timers.NEVER;
     private @Nullable Failure failure;
 
     public Applier(
@@ -74,8 +77,12 @@ public final class Applier<R> extends SignalledWorker {
             Inbox<R> inbox,
             SnapshotTrigger trigger,
             StartState start,
-            Meters meters) {
+            Meters meters,
+            EntrySkips skips) {
         super("apply");
+        this.skips = skips;
+        skips.survey.measureWith(this::appliedIndex);
+        this.commands = new CommandChecks(stateMachine, ports.storage(), start, inbox);
         this.ports = ports;
         this.inbox = inbox;
         this.trigger = trigger;
@@ -83,11 +90,12 @@ public final class Applier<R> extends SignalledWorker {
         digests.loaded(start.recovered().applied());
         this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, meters);
         this.restorer = new StateRestorer(stateMachine, ports, calls, trigger);
-        this.machine = new MachineCalls<>(stateMachine, calls, requests, restorer);
+        this.machine = new MachineCalls<>(stateMachine, calls, requests, restorer, skips);
         this.timer = new ApplyTimer(meters);
         this.lastIndex = start.stateMachineIndex();
         this.appliedIndex = start.stateMachineIndex();
         trigger.onWritten(this::wake);
+        trigger.mayBeSkipped = skips::mayBeSkipped;
         SnapshotMeta restore = start.restore();
         if (restore != null) {
             queue.add(new ApplyQueue.Install<>(restore));
@@ -107,7 +115,7 @@ public final class Applier<R> extends SignalledWorker {
      * the result includes its restored timers. Thread-safe.
      */
     public long nextTimerMillis() {
-        return nextTimerMillis;
+        return machine.nextTimerMillis;
     }
 
     /** Returns the size of the entries that are queued in memory. Thread-safe. */
@@ -222,22 +230,25 @@ public final class Applier<R> extends SignalledWorker {
             return Long.MAX_VALUE;
         }
         try {
+            trigger.overdue.check(appliedIndex, nowNanos);
             for (ApplyQueue.Work<R> work = queue.next(); work != null; work = queue.next()) {
+                requests.addFrom(work);
                 if (work instanceof ApplyQueue.Commit<R> commit) {
-                    requests.add(commit.proposals());
-                    apply(commit);
-                    entryBytes.addAndGet(-GroupMemory.weightOf(commit.entries()));
-                } else if (work instanceof ApplyQueue.Read<R> read) {
-                    requests.add(read.read());
+                    commits.add(commit);
                 } else if (work instanceof ApplyQueue.Install<R> install) {
                     restore(install.snapshot());
                 }
+                applyCommits();
             }
             if (restorer.isOpen()) {
                 runTrial();
             }
             endBatch();
             inbox.memory().update();
+            trigger.overdue.check(appliedIndex, nowNanos);
+            if (skips.isOpen() || commands.isInDoubt()) {
+                return waitForEntries(nowNanos);
+            }
             if (restorer.isTentative()) {
                 return requests.failOverdueReads(restorer.deadlineNanos());
             }
@@ -245,12 +256,31 @@ public final class Applier<R> extends SignalledWorker {
         } catch (UserCalls.AbandonedException e) {
             failAll(RequestErrors::closed);
         } catch (Throwable e) {
-            String what = machine.failedCall().orElse("entry " + (lastIndex + 1) + " could not be applied");
+            String what = machine.describeFailure(e, lastIndex + 1);
             failure = new Failure(what, e);
             inbox.failed(what, e);
             failAll(failure::toException);
         }
         return Long.MAX_VALUE;
+    }
+
+    private long waitForEntries(long nowNanos) {
+        String why =
+                skips.isOpen() ? "this node waits until its group skips an entry; see its log" : "this node catches up";
+        if (commands.isInDoubt()) {
+            commands.resolveDoubt(requests.hasCaughtUp(appliedIndex), nowNanos);
+        }
+        trigger.failAll(() -> new SnapshotFailedException(why, null));
+        return requests.failOverdue(why, nowNanos);
+    }
+
+    private void applyCommits() throws IOException {
+        while (!commits.isEmpty() && skips.search(commits)) {
+            apply(commits.element());
+            if (!skips.waits()) {
+                entryBytes.addAndGet(-GroupMemory.weightOf(commits.remove().entries()));
+            }
+        }
     }
 
     private void runTrial() throws IOException {
@@ -296,7 +326,7 @@ public final class Applier<R> extends SignalledWorker {
     }
 
     private void applyFromDisk(long toIndex) throws IOException {
-        while (lastIndex < toIndex) {
+        while (lastIndex < toIndex && !skips.waits()) {
             List<Entry> entries = ports.storage().read(lastIndex + 1, toIndex, READ_BYTES);
             if (entries.isEmpty()) {
                 // A snapshot from a leader resets the log, possibly before this worker has read the committed entries.
@@ -316,6 +346,9 @@ public final class Applier<R> extends SignalledWorker {
     private void apply(Entry entry) throws IOException {
         if (entry.index() <= lastIndex) {
             return; // A restored snapshot contains it.
+        }
+        if (mustWait(entry)) {
+            return;
         }
         if (entry.index() != lastIndex + 1) {
             throw Invariants.violated("entry " + entry + " follows applied entry " + lastIndex);
@@ -337,13 +370,25 @@ public final class Applier<R> extends SignalledWorker {
         lastIndex = entry.index();
         lastTerm = entry.term();
         trigger.applied(entry);
+        commands.applied(entry);
         failReplaced();
-        if (digests.applied(entry)) {
+        if (!skips.isOpen() && digests.applied(entry)) {
             endBatch();
             digests.take(entry, calls);
-        } else if (lastIndex - appliedIndex >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES || requests.isDeliveryDue()) {
+        } else if (lastIndex - appliedIndex >= BATCH_ENTRIES
+                || batchBytes >= BATCH_BYTES
+                || requests.isDeliveryDue()
+                || skips.isolatesCommands()) {
             endBatch();
         }
+    }
+
+    private boolean mustWait(Entry entry) {
+        if (!skips.waits() && !isWitness() && skips.needsRecord(entry)) {
+            endBatch();
+            skips.waitAt(entry);
+        }
+        return skips.waits();
     }
 
     /** Fails the commands whose index has been applied without a result for them. */
@@ -355,16 +400,23 @@ public final class Applier<R> extends SignalledWorker {
 
     /** Makes the effects of the applied entries visible. */
     private void endBatch() {
+        if (skips.isOpen()) {
+            machine.applyHeld();
+            return;
+        }
         boolean restoring = restorer.isOpen();
         if (lastIndex > appliedIndex) {
-            if (!restoring) {
-                publishTimer(machine.endBatch(lastIndex, lastTerm));
+            if (!restoring && !commands.isInDoubt() && machine.endBatch(lastIndex, lastTerm)) {
+                inbox.wake();
             }
             failReplaced();
             timer.batchEnded(lastIndex - appliedIndex, lastIndex);
             appliedIndex = lastIndex;
         }
         requests.deliverResults();
+        if (commands.isInDoubt()) {
+            return;
+        }
         if (!restorer.isTentative()) {
             digests.probe(calls);
             requests.runReads(appliedIndex);
@@ -382,21 +434,12 @@ public final class Applier<R> extends SignalledWorker {
         }
     }
 
-    private void publishTimer(long epochMillis) {
-        long previous = nextTimerMillis;
-        if (epochMillis != previous) {
-            nextTimerMillis = epochMillis;
-            if (epochMillis < previous) {
-                inbox.wake();
-            }
-        }
-    }
-
     private void restore(SnapshotMeta snapshot) throws IOException {
         if (snapshot.index() <= lastIndex) {
             trigger.restored(snapshot);
             return;
         }
+        skips.reset();
         endBatch();
         long startNanos = ports.clock().nanoTime();
         try {
@@ -407,6 +450,7 @@ public final class Applier<R> extends SignalledWorker {
         }
         timer.restored(snapshot.sizeBytes(), startNanos);
         digests.loaded(snapshot.index());
+        commands.restored();
         lastIndex = snapshot.index();
         appliedIndex = lastIndex;
         trigger.restored(snapshot);
@@ -439,11 +483,7 @@ public final class Applier<R> extends SignalledWorker {
      */
     public void failAll(Supplier<RaftException> forReads) {
         for (ApplyQueue.Work<R> work = queue.next(); work != null; work = queue.next()) {
-            if (work instanceof ApplyQueue.Commit<R> commit) {
-                requests.add(commit.proposals());
-            } else if (work instanceof ApplyQueue.Read<R> read) {
-                requests.add(read.read());
-            }
+            requests.addFrom(work);
         }
         requests.failAll(forReads);
         trigger.failAll(forReads);

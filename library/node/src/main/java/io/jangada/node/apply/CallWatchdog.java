@@ -41,6 +41,7 @@ public final class CallWatchdog {
     private final Map<Thread, Seen> seen = new HashMap<>();
     private volatile long nextNanos;
     private long nextSearchNanos;
+    private String advice = "";
 
     public CallWatchdog(
             NodeId self,
@@ -73,6 +74,7 @@ public final class CallWatchdog {
             applier.deliverSoon();
             Seen previous = seen.get(call.thread());
             boolean blocks = previous != null && previous.call().equals(call);
+            advice = blocks ? applier.machine.adviceFor(call) : "";
             // The applier waits during a search, so a search in each check would slow it down.
             // Only the second check in a row shows whether one call blocks or many are slow.
             if (blocks || (previous != null && nowNanos - nextSearchNanos >= 0)) {
@@ -111,13 +113,14 @@ public final class CallWatchdog {
         LOG.warn(
                 inGroup("node {}: {} has not returned for {} s. Until it returns, {}. User code must not"
                         + " wait there, least of all for this node; move the waiting to another thread."
-                        + " Stack of thread {}:{}"),
+                        + "{} Stack of thread {}:{}"),
                 self,
                 call.what(),
                 TimeUnit.NANOSECONDS.toSeconds(durationNanos),
                 applier.calls().isIn(call.thread())
                         ? "this node applies no commands and answers no reads"
                         : "other callbacks may have to wait",
+                applier.calls().isIn(call.thread()) ? advice : "",
                 call.thread().getName(),
                 stackOf(call.thread()));
     }

@@ -2,7 +2,9 @@ package io.jangada.node.apply;
 
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.Backup;
+import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -107,11 +109,11 @@ public final class LoggedBackup {
     }
 
     /** Passes the backup to a state machine, as the state at this position. */
-    void restore(StateMachine<?> machine, long index, long term) throws IOException {
+    void restore(StateMachine<?> machine, SnapshotStore store, long index, long term) throws IOException {
         if (files.get(0).name.isEmpty()) {
             machine.restore(index, term, files.get(0).open());
         } else {
-            machine.restoreFiles(index, term, List.copyOf(files));
+            SnapshotCalls.restoreFiles(machine, store, index, term, List.copyOf(files));
         }
     }
 

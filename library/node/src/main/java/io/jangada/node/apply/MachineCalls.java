@@ -1,7 +1,10 @@
 package io.jangada.node.apply;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateMachine;
+import io.jangada.api.Timers;
 import io.jangada.api.Witness;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -12,9 +15,10 @@ import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns entries and snapshots into calls of the state machine. Only for the thread of the {@link Applier}.
@@ -22,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 final class MachineCalls<R> {
+    private static final Logger LOG = LoggerFactory.getLogger(MachineCalls.class);
+
     private final StateMachine<R> stateMachine;
 
     /** The same state machine if it applies batches, otherwise null. */
@@ -31,9 +37,22 @@ final class MachineCalls<R> {
     private final WaitingRequests<R> requests;
     private final StateRestorer restorer;
     private final List<Entry> held = new ArrayList<>();
+    private final EntrySkips skips;
     private @Nullable String failedCall;
+    /** The latest command of the current batch, and the number of its commands. */
+    private @Nullable Entry lastCommand;
 
-    MachineCalls(StateMachine<R> stateMachine, UserCalls calls, WaitingRequests<R> requests, StateRestorer restorer) {
+    private int batchCommands;
+    private boolean timerFails;
+    volatile long nextTimerMillis = Timers.NEVER;
+
+    MachineCalls(
+            StateMachine<R> stateMachine,
+            UserCalls calls,
+            WaitingRequests<R> requests,
+            StateRestorer restorer,
+            EntrySkips skips) {
+        this.skips = skips;
         this.restorer = restorer;
         this.stateMachine = stateMachine;
         this.batching = stateMachine instanceof BatchingStateMachine<R> same ? same : null;
@@ -46,9 +65,26 @@ final class MachineCalls<R> {
         return stateMachine instanceof Witness;
     }
 
-    /** Describes the commands on which the state machine has failed. */
-    Optional<String> failedCall() {
-        return Optional.ofNullable(failedCall);
+    /** Describes the exception that stops the node, with the remedy. */
+    String describeFailure(Throwable why, long nextIndex) {
+        if (failedCall != null) {
+            return failedCall;
+        }
+        if (why instanceof UnusableStateException) {
+            return "its state differs from that of its group";
+        }
+        String call = calls.lastFailed(why);
+        return call == null
+                ? "entry " + nextIndex + " could not be applied"
+                : call + " failed, so the state may be wrong. Remove the cause, and restart the node";
+    }
+
+    /**
+     * Returns how to skip the command in a call that blocks, or "". Only for a thread that has borrowed the applier.
+     */
+    String adviceFor(UserCalls.Call call) {
+        boolean single = call.what().equals("StateMachine.apply") || skips.isolatesCommands();
+        return call.what().contains("StateMachine.apply") ? " " + skips.advice(single ? lastCommand : null) + "." : "";
     }
 
     /** Returns whether commands wait for the rest of their batch. */
@@ -58,8 +94,12 @@ final class MachineCalls<R> {
 
     /** Applies an entry, now or until {@link #endBatch} returns. */
     void apply(Entry entry) throws IOException {
-        if (isWitness()) {
+        if (isWitness() || skips.apply(entry)) {
             return;
+        }
+        if (entry.type() == EntryType.COMMAND) {
+            lastCommand = entry;
+            batchCommands++;
         }
         if (entry.type() == EntryType.RESTORE || restorer.isOpen()) {
             restorer.apply(entry);
@@ -79,15 +119,17 @@ final class MachineCalls<R> {
         try {
             return stateMachine.apply(entry.index(), entry.term(), entry.payload());
         } catch (Throwable e) {
-            failed("threw an exception on the command at index " + entry.index() + " (term " + entry.term() + ", "
-                    + entry.payload().length + " bytes)");
+            failed(
+                    "threw an exception on the command at index " + entry.index() + " (term " + entry.term() + ", "
+                            + entry.payload().length + " bytes) in StateMachine.apply",
+                    entry);
             throw e;
         } finally {
             calls.end();
         }
     }
 
-    private void applyHeld() {
+    void applyHeld() {
         if (batching == null || held.isEmpty()) {
             return;
         }
@@ -111,19 +153,21 @@ final class MachineCalls<R> {
             }
             return results;
         } catch (Throwable e) {
-            failed("failed on one of the " + commands.size() + " commands from index "
-                    + commands.get(0).index());
+            failed(
+                    "failed on one of the " + commands.size() + " commands from index "
+                            + commands.get(0).index() + " in applyAll",
+                    commands.size() == 1 ? lastCommand : null);
             throw e;
         } finally {
             calls.end();
         }
     }
 
-    private void failed(String how) {
+    private void failed(String how, @Nullable Entry command) {
         failedCall = "the state machine " + how + ". The command is committed, so every node applies it, and again at"
                 + " each start. If later versions know the command, upgrade this node. Otherwise correct the state"
                 + " machine so that it returns a result for this command, the same on all nodes, and restart all"
-                + " nodes with it";
+                + " nodes with it. " + skips.advice(command);
     }
 
     private void applyOther(Entry entry) {
@@ -131,32 +175,68 @@ final class MachineCalls<R> {
             Membership membership = MembershipCodec.decode(entry.payload());
             call(
                     "StateMachine.membershipApplied",
+                    entry,
                     () -> stateMachine.membershipApplied(entry.index(), entry.term(), membership));
         }
         OptionalLong time = entry.epochMillis();
         if (time.isPresent()) {
             call(
                     "StateMachine.timeReached",
+                    entry,
                     () -> stateMachine.timeReached(entry.index(), entry.term(), time.getAsLong()));
         }
     }
 
-    private void call(String name, Runnable call) {
+    private void call(String name, Entry entry, Runnable call) {
         calls.begin(name);
         try {
             call.run();
+        } catch (Throwable e) {
+            failedCall = name + " threw an exception on entry " + entry.index() + ", so the state may be wrong."
+                    + " Correct the state machine, and restart the node. " + skips.advice(entry)
+                    + (entry.epochMillis().isPresent() ? ". Its timers then run at a later entry" : "");
+            throw e;
         } finally {
             calls.end();
         }
     }
 
-    /** Ends the batch whose last entry has this index and term. Returns the time of the next timer. */
-    long endBatch(long index, long term) {
+    /** Ends the batch whose last entry has this index and term. Returns whether the next timer is earlier. */
+    boolean endBatch(long index, long term) {
         applyHeld();
         calls.begin("StateMachine.batchApplied");
         try {
             stateMachine.batchApplied(index, term);
-            return stateMachine.nextTimerMillis();
+        } catch (Throwable e) {
+            failedCall = "StateMachine.batchApplied or commit failed at index " + index + ", so the state may be wrong."
+                    + " Remove the cause, and restart the node"
+                    + (batchCommands == 0
+                            ? ""
+                            : ". If all members fail, a command may be the cause. "
+                                    + skips.advice(batchCommands == 1 ? lastCommand : null));
+            throw e;
+        } finally {
+            calls.end();
+        }
+        lastCommand = null;
+        batchCommands = 0;
+        long previous = nextTimerMillis;
+        nextTimerMillis = askForTimer();
+        return nextTimerMillis < previous;
+    }
+
+    private long askForTimer() {
+        calls.begin("StateMachine.nextTimerMillis");
+        try {
+            long next = stateMachine.nextTimerMillis();
+            timerFails = false;
+            return next;
+        } catch (Throwable e) {
+            if (!timerFails) {
+                LOG.warn(inGroup("StateMachine.nextTimerMillis failed. No timer runs until a later call succeeds"), e);
+            }
+            timerFails = true;
+            return Timers.NEVER;
         } finally {
             calls.end();
         }

@@ -14,12 +14,17 @@ final class SnapshotSchedule {
     private static final List<SnapshotPolicy> DEFAULTS =
             List.of(SnapshotPolicy.DEFAULT, new SnapshotPolicy(10_000, 4 << 20));
 
+    private final boolean linksFiles;
     private volatile SnapshotPolicy policy = SnapshotPolicy.ON_REQUEST;
     private long countedFrom;
     private long bytes;
     private boolean intervalRuns;
     private long intervalStartNanos;
     private long deadlineNanos = Long.MAX_VALUE;
+
+    SnapshotSchedule(boolean linksFiles) {
+        this.linksFiles = linksFiles;
+    }
 
     /** Changes the policy. Thread-safe. */
     void setPolicy(SnapshotPolicy value) {
@@ -56,12 +61,12 @@ final class SnapshotSchedule {
             deadlineNanos = intervalStartNanos + length;
         }
         boolean counted = index - countedFrom >= current.everyEntries() || bytes >= current.everyBytes();
-        return counted && (!isDefault(current) || bytes >= leastBytes(store));
+        return counted && (!isDefault(current) || bytes >= leastBytes(store, linksFiles));
     }
 
     /** Returns whether the policy permits snapshots, and one would free a fair part of the space that it takes. */
     boolean isWorthwhile(SnapshotStore store) {
-        return !policy.equals(SnapshotPolicy.ON_REQUEST) && bytes > leastBytes(store);
+        return !policy.equals(SnapshotPolicy.ON_REQUEST) && bytes > leastBytes(store, true);
     }
 
     private static boolean isDefault(SnapshotPolicy policy) {
@@ -70,11 +75,11 @@ final class SnapshotSchedule {
 
     /**
      * Returns half the size of the newest snapshot, so that snapshots write at most twice as much as commands (thesis
-     * §5.1.2). A snapshot of files costs only its new files.
+     * §5.1.2). A snapshot of linked files costs only its new files.
      */
-    private static long leastBytes(SnapshotStore store) {
+    private static long leastBytes(SnapshotStore store, boolean filesAreFree) {
         return store.newest()
-                .filter(meta -> !meta.inFiles())
+                .filter(meta -> !(meta.inFiles() && filesAreFree))
                 .map(meta -> meta.sizeBytes() / 2)
                 .orElse(0L);
     }

@@ -1,10 +1,12 @@
 package io.jangada.node.apply;
 
+import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.Witness;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.Entry;
@@ -20,11 +22,13 @@ import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RequestFuture;
 import io.jangada.node.thread.CallbackExecutor;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +44,9 @@ public final class SnapshotTrigger {
 
     private final StateMachine<?> stateMachine;
     private final SnapshotStore store;
-    private final SnapshotSchedule schedule = new SnapshotSchedule();
+    private final boolean shares;
+    private final SnapshotSchedule schedule;
+    final OverdueSnapshot overdue;
     private final SnapshotWorker writer;
     private final LogTail tail = new LogTail();
     private final BlockingQueue<RequestFuture<SnapshotMeta>> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
@@ -54,6 +60,8 @@ public final class SnapshotTrigger {
     private long compactTo;
 
     private volatile boolean shrinks;
+    /** See {@link EntrySkips#mayBeSkipped}. */
+    LongPredicate mayBeSkipped = applied -> false;
 
     public SnapshotTrigger(
             StateMachine<?> stateMachine,
@@ -65,6 +73,9 @@ public final class SnapshotTrigger {
         this.stateMachine = stateMachine;
         this.store = store;
         this.writer = writer;
+        this.shares = stateMachine.sharesSnapshotFiles();
+        this.schedule = new SnapshotSchedule(shares);
+        this.overdue = new OverdueSnapshot(store, writer);
         this.membership = startMembership;
         this.index = start.recovered().applied();
         this.term = start.recovered().appliedTerm();
@@ -103,6 +114,10 @@ public final class SnapshotTrigger {
     void applied(Entry entry) {
         schedule.applied(entry);
         tail.add(entry);
+        if (EntrySkips.targetOf(entry) != 0) {
+            // After this snapshot, neither a restart nor a new member needs the setting.
+            compactSoon(entry.index());
+        }
         if (entry.index() <= index) {
             return; // The state machine started with less than the protocol, and catches up.
         }
@@ -204,6 +219,8 @@ public final class SnapshotTrigger {
                     "a snapshot contains the membership, and this node has not received the entry with it yet; retry"
                             + " when the node has caught up",
                     null);
+        } else if (mayBeSkipped.test(index)) {
+            fail(waiting, "the group may skip a command that this node has applied; retry later", null);
         } else {
             begin(waiting, largeBefore);
         }
@@ -212,17 +229,24 @@ public final class SnapshotTrigger {
     private void begin(List<RequestFuture<SnapshotMeta>> waiting, long largeBefore) {
         // The count restarts with the attempt, so that the policy does not repeat a failed snapshot at once.
         schedule.restart(index);
-        Optional<StateSnapshot> state;
+        overdue.begun(index);
+        String why = "the state machine does not support snapshots; implement snapshot() and restore()";
+        Throwable cause = null;
         try {
-            state = stateMachine.snapshot();
+            Optional<StateSnapshot> state = SnapshotCalls.snapshot(stateMachine, store);
+            if (state.isPresent()) {
+                writer.write(new SnapshotWorker.Job(
+                        index, term, membership, writer.guard(state.get(), shares), largeBefore, waiting));
+                return;
+            }
         } catch (Throwable e) {
-            fail(waiting, "StateMachine.snapshot threw an exception", e);
-            throw e;
+            why = "StateMachine.snapshot threw an exception: " + e;
+            cause = e;
         }
-        if (state.isPresent()) {
-            writer.write(new SnapshotWorker.Job(index, term, membership, state.get(), largeBefore, waiting));
-        } else {
-            fail(waiting, "the state machine does not support snapshots; implement snapshot() and restore()", null);
+        writer.reportFailure(index, why, cause);
+        fail(waiting, why, cause);
+        if (cause instanceof UncheckedIOException failure && failure.getCause() instanceof DamagedStateException) {
+            throw failure;
         }
     }
 

@@ -6,6 +6,7 @@ import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.Witness;
+import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Recovered;
@@ -14,6 +15,7 @@ import io.jangada.core.model.LogState;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.TermStart;
+import io.jangada.node.disk.GuardedState;
 import io.jangada.node.disk.WitnessSnapshots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,7 +80,7 @@ public record StartState(
      * sent the whole state.
      */
     private static void requireUndamaged(SnapshotStore store, StateMachine<?> machine) {
-        Optional<StateSnapshot> held = machine.snapshot();
+        Optional<StateSnapshot> held = SnapshotCalls.snapshot(machine, store);
         if (held.isEmpty()) {
             return;
         }
@@ -101,18 +103,18 @@ public record StartState(
         if (lastApplied < log.firstIndex() - 1 || lastApplied > log.lastIndex() || membership == null) {
             return Optional.empty();
         }
-        Optional<StateSnapshot> held = machine.snapshot();
+        Optional<StateSnapshot> held = snapshotOf(machine, store);
         if (held.isEmpty()) {
             return Optional.empty();
         }
-        try (StateSnapshot state = held.get()) {
+        try (StateSnapshot state = new GuardedState(held.get(), machine.sharesSnapshotFiles(), () -> false)) {
             SnapshotMeta taken = store.take(lastApplied, termAt(log, lastApplied), membership, state);
             LOG.warn(
                     inGroup("the snapshot before the log is damaged. A new one of entry {} was taken"
                             + " from what the state machine has kept"),
                     lastApplied);
             return Optional.of(taken);
-        } catch (IOException e) {
+        } catch (IOException | GuardedState.CallFailedException e) {
             LOG.warn(
                     inGroup("the snapshot before the log is damaged, and no new one could be taken from"
                             + " the state machine. A leader has to send one"),
@@ -227,5 +229,14 @@ public record StartState(
             }
         }
         return term;
+    }
+
+    private static Optional<StateSnapshot> snapshotOf(StateMachine<?> machine, SnapshotStore store) {
+        try {
+            return SnapshotCalls.snapshot(machine, store);
+        } catch (RuntimeException e) {
+            LOG.warn(inGroup("StateMachine.snapshot threw an exception, so a leader has to send a snapshot"), e);
+            return Optional.empty();
+        }
     }
 }

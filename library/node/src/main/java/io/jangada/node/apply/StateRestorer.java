@@ -4,6 +4,7 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
@@ -13,7 +14,6 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -226,7 +226,10 @@ public final class StateRestorer {
         tentative = true;
         calls.begin(UserCalls.RESTORE);
         try {
-            backup.restore(machine, index, term);
+            backup.restore(machine, ports.snapshots(), index, term);
+        } catch (Throwable e) {
+            calls.failed(e);
+            throw e;
         } finally {
             calls.end();
         }
@@ -241,15 +244,10 @@ public final class StateRestorer {
     private void call(SnapshotMeta snapshot) throws IOException {
         calls.begin(UserCalls.RESTORE);
         try {
-            if (snapshot.inFiles()) {
-                try (SnapshotStore.HeldFiles state = ports.snapshots().openFiles(snapshot)) {
-                    machine.restoreFiles(snapshot.index(), snapshot.term(), state.files());
-                }
-            } else {
-                try (InputStream state = ports.snapshots().open(snapshot)) {
-                    machine.restore(snapshot.index(), snapshot.term(), state);
-                }
-            }
+            SnapshotCalls.restore(machine, ports.snapshots(), snapshot);
+        } catch (Throwable e) {
+            calls.failed(e);
+            throw e;
         } finally {
             calls.end();
         }

@@ -1,5 +1,6 @@
 package io.jangada.node.apply;
 
+import io.jangada.api.ReadLevel;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
@@ -17,6 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -66,14 +68,30 @@ final class WaitingRequests<R> {
         return readCount.get();
     }
 
-    void add(List<Request.Propose<R>> next) {
-        for (int i = 0; i < next.size(); i++) {
-            proposals.add(next.get(i));
+    void addFrom(ApplyQueue.Work<R> work) {
+        if (work instanceof ApplyQueue.Commit<R> commit) {
+            for (int i = 0; i < commit.proposals().size(); i++) {
+                proposals.add(commit.proposals().get(i));
+            }
+        } else if (work instanceof ApplyQueue.Read<R> read) {
+            reads.add(read.read());
         }
     }
 
-    void add(Request.Read<?> read) {
-        reads.add(read);
+    /** Returns whether a read shows that this index has recently been the commit index of the group. */
+    boolean hasCaughtUp(long appliedIndex) {
+        return reads.stream()
+                .anyMatch(read -> read.level() instanceof ReadLevel.Linearizable && read.readIndex <= appliedIndex);
+    }
+
+    /** Fails all overdue requests while the applier waits. Returns the time of the next call. */
+    long failOverdue(String why, long nowNanos) {
+        relieve(request -> {
+            if (nowNanos - request.deadlineNanos >= 0 && !request.future().isDone()) {
+                request.fail(RequestErrors.notApplied(request, why));
+            }
+        });
+        return failOverdueReads(nowNanos + TimeUnit.MILLISECONDS.toNanos(100));
     }
 
     /** Keeps the result of an entry if a client of this node has proposed its command. */

@@ -1,5 +1,7 @@
 package io.jangada.node.compare;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.spi.Clock;
@@ -103,7 +105,7 @@ public final class LocalDigests {
     private Optional<StateSnapshot> stateOf(UserCalls calls) {
         calls.begin("StateMachine.stateForDigest");
         try {
-            return machine.stateForDigest();
+            return requireNonNull(machine.stateForDigest(), "The result is null. Return an Optional");
         } catch (Throwable e) {
             // All members make this call at the same index, so a failure of the node would stop the group.
             return Optional.of(new Unreadable(e));

@@ -8,7 +8,6 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.Raft;
 import io.jangada.core.message.StateNotice;
-import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.step.Effects;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.observe.Observers;
@@ -42,6 +41,8 @@ public final class ReplicaChecks {
             ComparisonBudget budget,
             Clock clock) {}
 
+    public final SkipSurvey skips;
+    public final ClockSurvey clocks;
     private final Raft raft;
     private final Supplier<NodeConfig> config;
     private final LocalDigests local;
@@ -61,6 +62,8 @@ public final class ReplicaChecks {
         long firstId = new SplittableRandom(seed).nextLong() >>> 2;
         this.comparisons = new ComparisonRounds(raft.status().self(), local, parts, firstId);
         this.versions = new VersionSurvey(local.version, firstId);
+        this.skips = new SkipSurvey(parts.inbox);
+        this.clocks = new ClockSurvey(parts.clock, parts.inbox, firstId);
     }
 
     /** See {@code RaftNode.compareStates}. Thread-safe. */
@@ -114,9 +117,12 @@ public final class ReplicaChecks {
 
     /** Queues a notice. Without room for it, it is lost as on a network. Thread-safe. */
     public void receive(StateNotice notice) {
-        boolean isVersion = notice.kind() == Kind.VERSION || notice.kind() == Kind.VERSION_QUERY;
-        if (notice.kind() != Kind.UNKNOWN) {
-            offer(isVersion ? turn -> versions.receive(notice, turn) : turn -> comparisons.receive(notice, turn));
+        switch (notice.kind()) {
+            case UNKNOWN -> {}
+            case VERSION, VERSION_QUERY -> offer(turn -> versions.receive(notice, turn));
+            case SKIP, SKIP_QUERY -> offer(turn -> skips.receive(notice, turn));
+            case CLOCK, CLOCK_QUERY -> offer(turn -> clocks.receive(notice, turn));
+            default -> offer(turn -> comparisons.receive(notice, turn));
         }
     }
 
@@ -146,7 +152,8 @@ public final class ReplicaChecks {
         if (!gate.isEmpty()) {
             gate.run(turn, comparisons);
         }
-        return Math.min(comparisons.start(turn), versions.run(turn));
+        long dueNanos = Math.min(skips.run(turn), clocks.run(turn));
+        return Math.min(dueNanos, Math.min(comparisons.start(turn), versions.run(turn)));
     }
 
     /** Fails the open calls, because the node has stopped. Thread-safe. */

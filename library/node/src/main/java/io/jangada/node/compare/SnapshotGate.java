@@ -52,7 +52,9 @@ final class SnapshotGate {
         }
         if (!held.isEmpty() && !waits) {
             waits = true;
-            comparisons.request(status.commitIndex(), Long.MAX_VALUE, turn, (result, ended) -> {
+            // A snapshot or digest that hangs must not keep the state from a member.
+            long deadlineNanos = turn.nowNanos() + 300 * turn.electionNanos();
+            comparisons.request(status.commitIndex(), deadlineNanos, turn, (result, ended) -> {
                 waits = false;
                 openUntilNanos = ended.nowNanos() + 2 * ended.electionNanos();
             });

@@ -2,8 +2,8 @@ package io.jangada.node.disk;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeEvent;
-import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SnapshotFailedException;
@@ -18,14 +18,8 @@ import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.RequestFuture;
 import io.jangada.node.thread.SignalledWorker;
-import java.io.FilterOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +46,12 @@ public final class SnapshotWorker extends SignalledWorker {
     private final SnapshotStore store;
     private final Inbox<?> inbox;
     private final Observers observers;
-    private final Meters meters;
+    public final Meters meters;
     private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
     /** The newest snapshot that the core has got from this worker or at its start. */
     private volatile @Nullable SnapshotMeta reported;
 
+    private volatile @Nullable Thread thread;
     private volatile boolean abandoned;
     private volatile Runnable finished = () -> {};
 
@@ -105,12 +100,13 @@ public final class SnapshotWorker extends SignalledWorker {
 
     @Override
     public long runOnce(long nowNanos) {
+        thread = Thread.currentThread();
         Job current = job.get();
         if (current != null) {
             long startNanos = System.nanoTime();
             try {
                 SnapshotMeta taken;
-                try (StateSnapshot state = new AbandonableState(current.state())) {
+                try (StateSnapshot state = current.state()) {
                     taken = store.take(current.index(), current.term(), current.membership(), state);
                 }
                 LOG.info(inGroup("took a snapshot at index {} of {} bytes"), taken.index(), taken.sizeBytes());
@@ -124,14 +120,12 @@ public final class SnapshotWorker extends SignalledWorker {
                 if (abandoned) {
                     LOG.info(inGroup("stopped the snapshot at index {}: {}"), current.index(), e.getMessage());
                 } else {
-                    LOG.warn(
-                            inGroup("could not take a snapshot at index {}; the log keeps its entries"
-                                    + " until one succeeds"),
-                            current.index(),
-                            e);
-                    observers.publish(new NodeEvent.SnapshotFailed(current.index(), NodeId.NONE, String.valueOf(e)));
+                    reportFailure(current.index(), String.valueOf(e), e);
                 }
-                fail(current, new SnapshotFailedException("the snapshot could not be written: " + e.getMessage(), e));
+                Throwable cause = e instanceof GuardedState.CallFailedException ? e.getCause() : e;
+                fail(
+                        current,
+                        new SnapshotFailedException("the snapshot could not be written: " + e.getMessage(), cause));
             }
             job.set(null);
             finished.run();
@@ -166,83 +160,24 @@ public final class SnapshotWorker extends SignalledWorker {
         }
     }
 
-    /** A state whose reading fails after {@link #abandon}: closing the node must not wait for a large state. */
-    private final class AbandonableState implements StateSnapshot {
-        private final StateSnapshot state;
+    /** Returns a state for a {@link Job}. */
+    public StateSnapshot guard(StateSnapshot state, boolean shares) {
+        return new GuardedState(state, shares, () -> abandoned);
+    }
 
-        AbandonableState(StateSnapshot state) {
-            this.state = state;
-        }
+    /** Logs, publishes and counts a failed snapshot. Thread-safe. */
+    public void reportFailure(long index, String why, @Nullable Throwable cause) {
+        LOG.warn(
+                inGroup("could not take a snapshot at index {}; the log keeps its entries until one succeeds: {}"),
+                index,
+                why,
+                cause);
+        observers.publish(new NodeEvent.SnapshotFailed(index, NodeId.NONE, why));
+        meters.each(MetricsListener::snapshotFailed);
+    }
 
-        @Override
-        public List<StateFile> files() throws IOException {
-            requireNotAbandoned();
-            return state.files().stream()
-                    .map(file -> (StateFile) new AbandonableFile(file))
-                    .toList();
-        }
-
-        private void requireNotAbandoned() throws IOException {
-            if (abandoned) {
-                throw new IOException("the node is being closed");
-            }
-        }
-
-        @Override
-        public void writeTo(OutputStream out) throws IOException {
-            state.writeTo(new FilterOutputStream(out) {
-                @Override
-                public void write(int value) throws IOException {
-                    requireNotAbandoned();
-                    out.write(value);
-                }
-
-                @Override
-                public void write(byte[] bytes, int from, int length) throws IOException {
-                    requireNotAbandoned();
-                    out.write(bytes, from, length);
-                }
-            });
-        }
-
-        @Override
-        public void close() {
-            state.close();
-        }
-
-        private final class AbandonableFile implements StateFile {
-            private final StateFile file;
-
-            AbandonableFile(StateFile file) {
-                this.file = file;
-            }
-
-            @Override
-            public String name() {
-                return file.name();
-            }
-
-            @Override
-            public long sizeBytes() throws IOException {
-                requireNotAbandoned();
-                return file.sizeBytes();
-            }
-
-            @Override
-            public InputStream open() throws IOException {
-                requireNotAbandoned();
-                return file.open();
-            }
-
-            @Override
-            public Optional<Path> path() {
-                return file.path();
-            }
-
-            @Override
-            public boolean needsDigest() {
-                return file.needsDigest();
-            }
-        }
+    /** Returns the thread of the latest step, or null before the first. Thread-safe. */
+    public @Nullable Thread thread() {
+        return thread;
     }
 }

@@ -12,12 +12,14 @@ import io.jangada.core.replication.Forwarded;
 import io.jangada.core.replication.ForwardedCodec;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
+import io.jangada.node.apply.Applier;
 import io.jangada.node.request.OpenProposals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +29,12 @@ import org.jspecify.annotations.Nullable;
  * command only after its rejection. Only for the thread of the loop.
  */
 final class CommandForwarder {
+    private static final long SESSION_PAUSE_NANOS = 2_000_000;
+
     private final NodeLoop<?> loop;
     private final OpenProposals<?> proposals;
     private final EffectExecutor<?> executor;
+    private final Applier<?> applier;
     private final boolean forwards;
     private final int maxBatchBytes;
     /** The features of each peer, if the transport reports them. */
@@ -45,7 +50,13 @@ final class CommandForwarder {
     /** The time of the next query, or the end of the rest. */
     private long dueNanos = Long.MAX_VALUE;
 
-    CommandForwarder(RaftConfig config, NodeLoop<?> loop, OpenProposals<?> proposals, EffectExecutor<?> executor) {
+    CommandForwarder(
+            RaftConfig config,
+            NodeLoop<?> loop,
+            OpenProposals<?> proposals,
+            EffectExecutor<?> executor,
+            Applier<?> applier) {
+        this.applier = applier;
         this.loop = loop;
         this.proposals = proposals;
         this.executor = executor;
@@ -124,7 +135,7 @@ final class CommandForwarder {
         if (remote && !batches && !rests && !features.containsKey(status.leader()) && proposals.hasNext(status)) {
             askForSupport(status, nowNanos);
         }
-        if (rests(nowNanos)) {
+        if (rests(nowNanos) || !prepareSessions(status, nowNanos)) {
             return;
         }
         long afterId = proposals.lastUnansweredId(status.term());
@@ -138,6 +149,23 @@ final class CommandForwarder {
             boolean waits = batches && proposals.lastUnansweredId(status.term()) != 0;
             dueNanos = waits ? Math.min(dueNanos, nowNanos + timing.electionTimeoutMinNanos()) : Long.MAX_VALUE;
         }
+    }
+
+    /** Limits the clock values of the next session commands. Returns false if they must wait. */
+    private boolean prepareSessions(RaftStatus status, long nowNanos) {
+        ObjLongConsumer<byte[]> limiter = applier.commands.clockLimiter();
+        if (limiter == null || !proposals.hasNext(status)) {
+            return true;
+        }
+        long epochMillis = applier.commands.holdsProposals(nowNanos)
+                ? -1
+                : executor.checks.clocks.epochMillis(nowNanos, !features.isEmpty());
+        if (epochMillis < 0) {
+            dueNanos = Math.min(dueNanos, nowNanos + SESSION_PAUSE_NANOS);
+            return false;
+        }
+        proposals.beforeFirstSubmission = command -> limiter.accept(command, epochMillis);
+        return true;
     }
 
     private boolean rests(long nowNanos) {

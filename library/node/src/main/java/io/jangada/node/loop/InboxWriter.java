@@ -1,5 +1,7 @@
 package io.jangada.node.loop;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.GroupId;
 import io.jangada.api.Leadership;
 import io.jangada.api.Observation;
@@ -90,7 +92,7 @@ public final class InboxWriter<R> {
     private @Nullable RaftException rejection(byte[] command, int earlier, long earlierBytes) {
         RaftException why = admission.rejection(command, earlier, earlierBytes);
         if (!(why instanceof OverloadedException)) {
-            return why;
+            return why != null ? why : parts.applier().commands.rejection(command);
         }
         Failure failure = parts.loop().failure();
         return lifecycle.isClosed() ? RequestErrors.closed() : failure != null ? failure.toException() : why;
@@ -125,7 +127,9 @@ public final class InboxWriter<R> {
         return proposal;
     }
 
-    public List<CompletableFuture<R>> proposeAll(List<byte[]> all) {
+    public List<CompletableFuture<R>> proposeAll(List<byte[]> commands) {
+        List<byte[]> all = new ArrayList<>(commands);
+        all.forEach(command -> requireNonNull(command, "commands contains null"));
         if (all.size() > config.inboxCapacity()) {
             throw new IllegalArgumentException(GroupScope.inGroup(
                     parts.callbacks().group(),

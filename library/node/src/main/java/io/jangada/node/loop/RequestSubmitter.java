@@ -79,7 +79,7 @@ final class RequestSubmitter<R> {
         this.disk = disk;
         this.meter = meter;
         this.admission = new CommandAdmission(config, inbox, requests.proposals(), executor, applier, clock);
-        this.commands = new CommandForwarder(config.raft(), loop, requests.proposals(), executor);
+        this.commands = new CommandForwarder(config.raft(), loop, requests.proposals(), executor, applier);
         this.clock = clock;
     }
 

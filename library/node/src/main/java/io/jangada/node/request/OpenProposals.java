@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -72,6 +73,9 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
 
     /** True if the leader of the current term has rejected a repeated command. */
     private boolean rejected;
+
+    /** May change a command, which no log or message shares yet. */
+    public Consumer<byte[]> beforeFirstSubmission = command -> {};
 
     OpenProposals(NodeConfig config, long firstId, LongSupplier ids, LongSupplier barrierTerm) {
         this.ids = ids;
@@ -156,6 +160,9 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
             }
             if (next.id - lastSubmittedId <= 0) {
                 put(ids.getAsLong(), next);
+            }
+            if (next.term == 0) {
+                beforeFirstSubmission.accept(next.command());
             }
             lastSubmittedId = next.id;
             queue.submit(next, status.term(), nowNanos);

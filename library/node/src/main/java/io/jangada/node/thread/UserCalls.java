@@ -46,6 +46,8 @@ public final class UserCalls {
     private @Nullable Thread thread;
 
     private boolean clearsInterrupts;
+    private @Nullable Throwable failure;
+    private String failedCall = "";
     private volatile boolean abandoned;
 
     /**
@@ -87,6 +89,17 @@ public final class UserCalls {
     /** Makes the worker end its step when the current call returns, because the closed node no longer waits for it. */
     public void abandon() {
         abandoned = true;
+    }
+
+    /** Records that the current call has thrown an exception. */
+    public void failed(Throwable why) {
+        failure = why;
+        failedCall = what;
+    }
+
+    /** Returns the name of the call that has thrown this exception, or null if it is not the latest one. */
+    public @Nullable String lastFailed(Throwable why) {
+        return why.equals(failure) ? failedCall : null;
     }
 
     /** Returns whether the worker is in a call. Thread-safe. */

@@ -24,6 +24,7 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.EntrySkips;
 import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.Stores;
@@ -90,21 +91,20 @@ public final class EffectHarness {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
         journal = new Journal(storage, inbox, meters, () -> 0);
-        applier =
-                new Applier<>(machine, new Stores(storage, snapshots, ports.clock()), inbox, trigger, recovery, meters);
+        ReplicaChecks checks = new ReplicaChecks(raft, () -> config, digests, parts, 1);
+        applier = new Applier<>(
+                machine,
+                new Stores(storage, snapshots, ports.clock()),
+                inbox,
+                trigger,
+                recovery,
+                meters,
+                new EntrySkips(config.group(), storage, checks.skips));
         background = new BackgroundWorker(storage, snapshots, inbox, observers, meters);
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
         executor = new EffectExecutor<>(
-                config,
-                raft,
-                ports.transport(),
-                journal,
-                applier,
-                background,
-                requests,
-                meters,
-                new ReplicaChecks(raft, () -> config, digests, parts, 1));
+                config, raft, ports.transport(), journal, applier, background, requests, meters, checks);
     }
 
     private Transport transport() {

@@ -92,6 +92,11 @@ public final class RecordingStore implements StateMachine<KvResponse>, AutoClose
     }
 
     @Override
+    public boolean sharesSnapshotFiles() {
+        return store.sharesSnapshotFiles();
+    }
+
+    @Override
     public boolean freesSpace(byte[] command) {
         return store.freesSpace(command);
     }

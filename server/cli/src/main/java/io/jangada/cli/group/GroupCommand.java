@@ -353,17 +353,15 @@ public final class GroupCommand implements Runnable {
         });
     }
 
-    /**
-     * A backup has no group id, and groups that start empty on the same hosts share an identity. So the name counts.
-     */
+    /** Groups that start empty on the same hosts share an identity. An old backup shows its id only in its name. */
     private static boolean isOfOtherGroup(Path backup, GroupId group, Membership members) throws IOException {
         String name = String.valueOf(backup.getFileName());
         try (InputStream in = Files.newInputStream(backup)) {
-            SnapshotMeta meta = PortableSnapshot.open(in).meta();
+            PortableSnapshot content = PortableSnapshot.open(in);
+            SnapshotMeta meta = content.meta();
             long source = meta.membership().membership().identity();
             return (name.matches(BACKUP_NAME) && !name.equals(group + SUFFIX))
-                    || (source != 0
-                            && source != members.identity()
+                    || ((content.namesOtherGroup(group) || (source != 0 && source != members.identity()))
                             && FirstIdentity.of(meta, group, members.members()) != members.identity());
         }
     }

@@ -91,7 +91,10 @@ final class GroupCreation {
     private void restore(GroupId group, Path backup) throws IOException {
         long source;
         try (InputStream in = Files.newInputStream(backup)) {
-            source = PortableSnapshot.open(in).meta().membership().membership().identity();
+            PortableSnapshot content = PortableSnapshot.open(in);
+            source = content.namesOtherGroup(group)
+                    ? 0
+                    : content.meta().membership().membership().identity();
         }
         Path replaced = backup.resolveSibling("replaced");
         Path previous = replaced.resolve(backup.getFileName());

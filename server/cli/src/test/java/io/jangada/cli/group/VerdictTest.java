@@ -247,7 +247,10 @@ final class VerdictTest {
         count(1, 7);
         run(0, "group backup " + folder);
         Path renamed = Files.move(folder.resolve("3.snapshot"), folder.resolve("renamed"));
-        for (Path file : List.of(folder.resolve("2a.snapshot"), renamed)) {
+        Path mixed = Files.createDirectory(folder.resolve("mixed"));
+        Path ofSameHost = Files.copy(folder.resolve("2a.snapshot"), mixed.resolve("7.snapshot"));
+        run(1, "group restore " + mixed + " --on 1");
+        for (Path file : List.of(folder.resolve("2a.snapshot"), renamed, ofSameHost)) {
             assertThat(run(1, "group rollback 7 " + file + " --yes")).contains("--other-group");
         }
         assertThat(count(1, 7)).isEqualTo(2);

@@ -1,0 +1,216 @@
+package io.jangada.node.apply;
+
+import static io.jangada.api.internal.GroupScope.inGroup;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
+import io.jangada.node.compare.SkipSurvey;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Skips the committed commands that an operator names. Only for the thread of the {@link Applier}.
+ *
+ * <p>A setting can differ between members and between starts, so the log decides:
+ *
+ * <ul>
+ *   <li>A node with the setting waits before the command until a <em>skip record</em> for it is committed.
+ *       {@link SkipSurvey} appends that record.
+ *   <li>A node that reaches a record without having skipped its command stops. So do releases without this class.
+ *   <li>No batch ends between the command and its record. So a stored state in that range has applied the command.
+ * </ul>
+ */
+public final class EntrySkips {
+    private static final Logger LOG = LoggerFactory.getLogger(EntrySkips.class);
+    private static final String PROPERTY = "jangada.skipEntries";
+    private static final String FIND = "find";
+
+    private final GroupId group;
+    private final Storage log;
+    final SkipSurvey survey;
+    private final Set<String> codes = new LinkedHashSet<>();
+    /** The indexes of the skipped commands whose records are not applied yet. */
+    private final Set<Long> skipped = new HashSet<>();
+
+    /** The index of the command before which this node waits; 0 if there is none. */
+    private long waitingAt;
+
+    private long searchedTo;
+    private long searchedTerm;
+
+    public EntrySkips(GroupId group, Storage log, SkipSurvey survey) {
+        this.group = group;
+        this.log = log;
+        this.survey = survey;
+        add(System.getProperty(PROPERTY, ""));
+    }
+
+    /** Adds codes, separated by commas. Call it before the node runs. */
+    public void add(String setting) {
+        for (String code : setting.split("[,\\s]+")) {
+            if (code.matches(FIND + "|[0-9a-f]+-\\d+-\\d+-[0-9a-f]{8}")) {
+                codes.add(code);
+            } else if (!code.isEmpty()) {
+                throw new IllegalArgumentException("skipEntries contains \"" + code
+                        + "\", which is no code of an entry." + " Copy the value from the error of the stopped node");
+            }
+        }
+    }
+
+    private String codeOf(Entry command) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(command.payload());
+        return group + "-" + command.index() + "-" + command.term() + "-"
+                + HexFormat.of().toHexDigits((int) checksum.getValue());
+    }
+
+    /** Returns how to skip a command, or how to find it if it is null. Thread-safe. */
+    String advice(@Nullable Entry command) {
+        return (command == null
+                        ? "To find the command and skip it, restart this node"
+                        : "To skip the entry instead, restart all members")
+                + " with the Java option -D" + PROPERTY + "=" + settingWith(command == null ? FIND : codeOf(command));
+    }
+
+    /** Returns whether each command needs a batch of its own, so that a failure identifies it. */
+    boolean isolatesCommands() {
+        return !codes.isEmpty() && codes.contains(FIND);
+    }
+
+    /** Returns whether the setting names this entry, and its record has not been found. */
+    boolean needsRecord(Entry entry) {
+        return !codes.isEmpty()
+                && entry.type() != EntryType.RESTORE
+                && !skipped.contains(entry.index())
+                && codes.contains(codeOf(entry));
+    }
+
+    void waitAt(Entry command) {
+        waitingAt = command.index();
+        searchedTo = command.index();
+        searchedTerm = command.term();
+    }
+
+    boolean waits() {
+        return waitingAt != 0;
+    }
+
+    /** Returns whether the current batch must not end. */
+    boolean isOpen() {
+        return waits() || !skipped.isEmpty();
+    }
+
+    /** Searches committed entries for the awaited record. Returns whether the node can continue. */
+    boolean search(Collection<? extends ApplyQueue.Commit<?>> commits) throws IOException {
+        if (!waits()) {
+            return true;
+        }
+        for (ApplyQueue.Commit<?> commit : commits) {
+            for (Entry entry : commit.toIndex() > searchedTo ? commit.entries() : List.<Entry>of()) {
+                searchDisk(entry.index() - 1);
+                examine(entry);
+            }
+            searchDisk(commit.toIndex());
+        }
+        survey.waitAt(waitingAt, searchedTerm, recordFor(waitingAt));
+        return !waits();
+    }
+
+    private void searchDisk(long toIndex) throws IOException {
+        while (waits() && searchedTo < toIndex) {
+            List<Entry> entries = log.read(searchedTo + 1, toIndex, 1 << 20);
+            if (entries.isEmpty()) {
+                return; // A snapshot has replaced them.
+            }
+            entries.forEach(this::examine);
+        }
+    }
+
+    private void examine(Entry entry) {
+        if (waits() && entry.index() == searchedTo + 1) {
+            searchedTo = entry.index();
+            searchedTerm = entry.term();
+            if (targetOf(entry) == waitingAt) {
+                LOG.warn(inGroup("skipping the command at index {}, as entry {} decides"), waitingAt, searchedTo);
+                skipped.add(waitingAt);
+                waitingAt = 0;
+            }
+        }
+    }
+
+    /** Earlier releases can store this payload, and stop when they apply it. */
+    private static byte[] recordFor(long index) {
+        return LoggedBackup.decision(-index);
+    }
+
+    /** Returns the index of the command that an entry skips, or 0 if it is no record. */
+    static long targetOf(Entry entry) {
+        return entry.type() != EntryType.RESTORE || LoggedBackup.isPiece(entry)
+                ? 0
+                : Math.max(0, -ByteBuffer.wrap(entry.payload()).getLong(1));
+    }
+
+    /** Applies a skipped command or a record. Returns false for any other entry. */
+    boolean apply(Entry entry) throws IOException {
+        long target = targetOf(entry);
+        if (target != 0 && !skipped.remove(target)) {
+            throw new UnusableStateException("the group has skipped the command at index " + target + ", but this node"
+                    + " has applied it. Move any storage of its state machine away, and restart it with -D" + PROPERTY
+                    + log.read(target, target, 1).stream()
+                            .map(command -> "=" + settingWith(codeOf(command)))
+                            .findFirst()
+                            .orElse(" of the other members")
+                    + ". If this error remains, a snapshot contains the command: replace this member");
+        }
+        return target != 0 || (!skipped.isEmpty() && skipped.contains(entry.index()));
+    }
+
+    private String settingWith(String code) {
+        Set<String> next = new LinkedHashSet<>(codes);
+        next.remove(FIND);
+        next.add(code);
+        return String.join(",", next);
+    }
+
+    /**
+     * Returns whether the log of this start has a later record for an applied command. If all members restart without
+     * the setting before that record is committed, their snapshots would leave no state without the command.
+     */
+    boolean mayBeSkipped(long appliedIndex) {
+        try {
+            for (long next = appliedIndex + 1; next <= log.recovered().lastIndex(); ) {
+                List<Entry> entries = log.read(next, log.recovered().lastIndex(), 1 << 20);
+                if (entries.isEmpty()
+                        || entries.stream()
+                                .anyMatch(entry -> targetOf(entry) != 0 && targetOf(entry) <= appliedIndex)) {
+                    return !entries.isEmpty();
+                }
+                next += entries.size();
+            }
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    /** Records that a snapshot replaces the state. */
+    void reset() {
+        if (isOpen()) {
+            skipped.clear();
+            waitingAt = 0;
+            survey.waitAt(0, 0, recordFor(0));
+        }
+    }
+}
