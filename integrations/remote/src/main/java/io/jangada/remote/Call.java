@@ -1,6 +1,7 @@
 package io.jangada.remote;
 
 import io.jangada.api.GroupId;
+import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,9 @@ final class Call {
     /** True while a session has the command, so that it can take effect. */
     boolean submitted;
 
+    /** The share of this call in the memory of its client. */
+    long reservedBytes;
+
     Call(@Nullable GroupId group, byte[] bytes, Duration timeout) {
         this.group = group;
         this.bytes = bytes;
@@ -35,6 +39,8 @@ final class Call {
     void executed(FrameBody reply) {
         if (reply instanceof FrameBody.Result value) {
             result.complete(value.payload().bytes());
+        } else if (reply instanceof FrameBody.Failure failure && failure.kind() == FailureKind.NULL_RESULT) {
+            result.complete(null);
         } else {
             String reason = reply instanceof FrameBody.Failure failure ? failure.reason() : "Unexpected reply " + reply;
             fail(new NoResultException(group, reason, null));

@@ -120,7 +120,8 @@ final class ClientSession implements SessionClock {
             FrameBody request = client.forHosts() ? new FrameBody.GroupCommand(identity.orElse(0), plain) : plain;
             CompletableFuture<SessionReply<FrameBody>> answer = new CompletableFuture<>();
             router.request(request, timeout.toNanos(), reply -> {
-                if (reply instanceof FrameBody.Failure failure && failure.kind() != FailureKind.NO_RESULT) {
+                if (reply instanceof FrameBody.Failure failure
+                        && !failure.kind().wasExecuted()) {
                     lastFailure = failure;
                     answer.completeExceptionally(failure.kind().toException(failure.reason()));
                 } else {

@@ -94,7 +94,12 @@ record NodeRequests<R>(
 
     private FrameBody reply(SessionReply<R> reply, long session) {
         if (reply instanceof SessionReply.Done<R> done) {
-            return result("codec", () -> codec.encode(done.result()));
+            FrameBody result = result("codec", () -> codec.encode(done.result()));
+            return done.result() == null && result instanceof FrameBody.Failure
+                    ? new FrameBody.Failure(FailureKind.NULL_RESULT, "the command took effect, and returned null")
+                    : result;
+        } else if (reply instanceof SessionReply.ResultLost<R> lost) {
+            return new FrameBody.Failure(FailureKind.NO_RESULT, lost.detail());
         } else if (reply instanceof SessionReply.Opened<R> opened) {
             return new FrameBody.SessionStatus(
                     new SessionReply.Opened<>(opened.sessionId(), opened.timeToLiveMillis()));

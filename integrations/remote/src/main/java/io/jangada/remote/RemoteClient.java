@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-public final class RemoteClient<R> implements AutoCloseable {
+public final class RemoteClient<R extends @Nullable Object> implements AutoCloseable {
     final Router router;
     private final ClientContext context;
     /** The group that exceptions name; null if this client is not for hosts. */
@@ -62,6 +62,7 @@ public final class RemoteClient<R> implements AutoCloseable {
 
     private final ResultCodec<R> codec;
     private final ClientSession session;
+    private final CallQueue queue;
     private final RequestMemory memory = new RequestMemory();
     private final Consumer<RemoteClient<R>> afterClose;
 
@@ -80,6 +81,7 @@ public final class RemoteClient<R> implements AutoCloseable {
         this.router = router;
         this.group = context.forHosts() ? router.group : null;
         this.session = new ClientSession(context, router);
+        this.queue = new CallQueue(context);
         this.afterClose = afterClose;
     }
 
@@ -89,7 +91,7 @@ public final class RemoteClient<R> implements AutoCloseable {
      * @param addresses the {@code host:port} of at least one server. Local and bounded-stale reads prefer the first
      * @param codec decodes the results of commands; must be thread-safe
      */
-    public static <R> Builder<R> builder(List<String> addresses, ResultCodec<R> codec) {
+    public static <R extends @Nullable Object> Builder<R> builder(List<String> addresses, ResultCodec<R> codec) {
         if (requireNonNull(addresses, "addresses").isEmpty()) {
             throw new IllegalArgumentException("addresses is empty. Name at least one server, as in 10.0.0.1:7100");
         }
@@ -154,7 +156,7 @@ public final class RemoteClient<R> implements AutoCloseable {
         Call call = new Call(group, bytes.clone(), timeout);
         CompletableFuture<T> future = new CompletableFuture<>();
         call.result.whenComplete((result, failure) -> {
-            memory.release(call.bytes.length);
+            memory.release(call.reservedBytes);
             synchronized (calls) {
                 calls.remove(call);
             }
@@ -168,15 +170,18 @@ public final class RemoteClient<R> implements AutoCloseable {
             if (sessionEnd != null) {
                 return rejected(closedException());
             }
-            if (calls.size() >= context.options().maxInFlight()) {
+            boolean waits = calls.size() >= context.options().maxInFlight();
+            if (waits && !context.options().waiting()) {
                 return rejected(new OverloadedException("The client has " + calls.size()
-                        + " requests in progress. Wait until one completes, or raise SessionOptions.maxInFlight"));
+                        + " requests in progress. Wait until one completes, raise SessionOptions.maxInFlight,"
+                        + " or use SessionOptions.withWaiting"));
             }
-            if (!memory.reserve(bytes.length)) {
+            call.reservedBytes = RequestMemory.costOf(bytes.length, waits);
+            if (!memory.reserve(call.reservedBytes)) {
                 return rejected(memory.rejection());
             }
             calls.add(call);
-            context.loop().execute(() -> start.accept(call));
+            context.loop().execute(() -> queue.add(call, start));
         }
         return future;
     }
@@ -185,9 +190,9 @@ public final class RemoteClient<R> implements AutoCloseable {
         return CompletableFuture.failedFuture(GroupErrors.named(group, why));
     }
 
-    private <T> void decode(byte[] result, ResultCodec<T> decoder, CompletableFuture<T> future) {
+    private <T> void decode(byte @Nullable [] result, ResultCodec<T> decoder, CompletableFuture<T> future) {
         try {
-            future.complete(decoder.decode(result));
+            future.complete(result == null ? null : decoder.decode(result));
         } catch (Throwable e) {
             future.completeExceptionally(new NoResultException(group, "The codec failed on the client: " + e, e));
         }
@@ -242,7 +247,7 @@ public final class RemoteClient<R> implements AutoCloseable {
      *
      * @param <R> the result of a command
      */
-    public static final class Builder<R> {
+    public static final class Builder<R extends @Nullable Object> {
         private final List<String> addresses;
         private final ResultCodec<R> codec;
         private String group = RemoteArguments.DEFAULT_GROUP;

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of all groups on a set of hosts. They share one network thread, and one connection to each host. Each
@@ -24,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param <R> the result of a command
  */
-public final class RemoteHosts<R> implements AutoCloseable {
+public final class RemoteHosts<R extends @Nullable Object> implements AutoCloseable {
     private final ClientContext context;
     private final ServerLinks links;
     private final ResultCodec<R> codec;

@@ -81,7 +81,8 @@ public final class RemoteServer implements AutoCloseable {
      *
      * @param codec encodes the results for clients. It is called by several threads, so results must be immutable
      */
-    public static <R> Builder<R> builder(RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
+    public static <R extends @Nullable Object> Builder<R> builder(
+            RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
         return new Builder<>(new OnlyNode<>(requireNonNull(node, "node"), requireNonNull(codec, "codec")));
     }
 
@@ -99,7 +100,8 @@ public final class RemoteServer implements AutoCloseable {
     }
 
     /** Serves a node without queries, as {@link #serve(GroupId, RaftNode, ResultCodec, UnaryOperator)} does. */
-    public <R> void serve(GroupId group, RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
+    public <R extends @Nullable Object> void serve(
+            GroupId group, RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
         serve(group, node, codec, query -> {
             throw new UnsupportedOperationException(
                     "This group has no queries. Pass them to RemoteServer.serve, or implement Queryable");
@@ -115,7 +117,7 @@ public final class RemoteServer implements AutoCloseable {
      * @throws IllegalStateException if this server is closed, is not from {@link #forHost}, or has another node of the
      *     group that is not closed
      */
-    public <R> void serve(
+    public <R extends @Nullable Object> void serve(
             GroupId group, RaftNode<SessionReply<R>> node, ResultCodec<R> codec, UnaryOperator<byte[]> queries) {
         requireNonNull(group, "group");
         NodeRequests<R> requests = new NodeRequests<>(
@@ -136,7 +138,8 @@ public final class RemoteServer implements AutoCloseable {
      *
      * @param machines creates {@link SessionStateMachine}s
      */
-    public <R> StateMachineFactory<SessionReply<R>> serving(StateMachineFactory<SessionReply<R>> machines) {
+    public <R extends @Nullable Object> StateMachineFactory<SessionReply<R>> serving(
+            StateMachineFactory<SessionReply<R>> machines) {
         if (!context.forHost) {
             throw new IllegalStateException(
                     "Cannot serve a host: this server is for one node. Use RemoteServer.forHost");
@@ -168,7 +171,7 @@ public final class RemoteServer implements AutoCloseable {
      *
      * @param <R> the result of a command
      */
-    public static final class Builder<R> {
+    public static final class Builder<R extends @Nullable Object> {
         /** Null for the server of a host. */
         private final @Nullable OnlyNode<R> only;
 

@@ -112,7 +112,7 @@ final class Router {
         route.link.request(group, message, timeoutNanos, reply -> {
             route.openRequests--;
             if (reply instanceof FrameBody.Failure failure) {
-                if (failure.kind() != FailureKind.TOO_LARGE && failure.kind() != FailureKind.NO_RESULT) {
+                if (!failure.kind().isFinal()) {
                     long attemptNanos = client.options().attemptTimeout().toNanos();
                     route.avoidedUntilNanos = System.nanoTime() + AVOIDED_ATTEMPTS * attemptNanos;
                 }

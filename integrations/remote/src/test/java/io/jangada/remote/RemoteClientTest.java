@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.ReadLevel;
+import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NotLeaderException;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -109,9 +111,10 @@ class RemoteClientTest {
         assertThat(failure(client.propose(bytes("d")))).isInstanceOf(NodeClosedException.class);
     }
 
-    private void expireSessions() {
-        long later = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
-        group.cluster.propose(SessionCommand.setLimits(SessionLimits.DEFAULT, later));
+    private void expireSessions() throws InterruptedException {
+        group.cluster.propose(SessionCommand.setLimits(SessionLimits.DEFAULT.withTimeToLive(Duration.ofMillis(1)), 0));
+        Thread.sleep(20);
+        group.cluster.propose(SessionCommand.setLimits(SessionLimits.DEFAULT, System.currentTimeMillis()));
     }
 
     @Test
@@ -267,5 +270,37 @@ class RemoteClientTest {
             }
         }
         assertThat(accepted[1]).isEqualTo(accepted[0]).isPositive();
+    }
+
+    @Test
+    void aRejectionAndANullResultAffectOnlyTheirCalls() throws Exception {
+        FaultProxy proxy = group.proxy(1);
+        RemoteClient<String> client = group.connect(proxy.address());
+        assertThat(failure(client.propose(bytes("invalid"))))
+                .isInstanceOf(CommandRejectedException.class)
+                .hasMessageContaining("no such line");
+        assertThat(client.propose(bytes("null")).join()).isNull();
+        group.onApply = line -> proxy.resetConnections();
+        assertThat(client.propose(bytes("null")).join()).isNull();
+        assertThat(read(client, "lines")).isEqualTo("null,null");
+    }
+
+    @Test
+    void callersAboveTheLimitWaitWithinTheirDeadline() throws Exception {
+        RemoteClient<String> client = group.own(ServedGroup.clientOf(group.serve(1))
+                .options(ServedGroup.PATIENT.withWaiting(true))
+                .connect());
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        group.onApply = line -> released.join();
+        var calls = IntStream.range(0, 200)
+                .mapToObj(i -> client.propose(bytes("a")))
+                .toList();
+        var read = client.read(bytes("node"));
+        Throwable late = failure(client.propose(bytes("late"), SHORT));
+        released.complete(true);
+        assertThat(late).isInstanceOf(OverloadedException.class).hasMessageContaining("has waited");
+        assertThat(calls.stream().map(CompletableFuture::join).distinct()).hasSize(200);
+        assertThat(read.join()).isEqualTo(bytes("1"));
+        assertThat(read(client, "count")).isEqualTo("200");
     }
 }

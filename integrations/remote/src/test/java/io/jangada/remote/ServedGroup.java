@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -44,10 +45,23 @@ final class ServedGroup implements AutoCloseable {
         cluster = TestCluster.ofNumbered(nodes, number -> {
             List<String> own = new ArrayList<>();
             lines.put(number, own);
-            StateMachine<String> machine = (index, term, command) -> {
-                own.add(text(command));
-                onApply.accept(text(command));
-                return text(command).equals("large") ? "x".repeat(2_000) : Integer.toString(own.size());
+            StateMachine<String> machine = new StateMachine<>() {
+                @Override
+                public void validateProposal(byte[] command) throws IOException {
+                    if (text(command).equals("invalid")) {
+                        throw new IOException("no such line");
+                    }
+                }
+
+                @Override
+                public String apply(long index, long term, byte[] command) {
+                    own.add(text(command));
+                    onApply.accept(text(command));
+                    if (text(command).equals("null")) {
+                        return Collections.<String>singletonList(null).get(0);
+                    }
+                    return text(command).equals("large") ? "x".repeat(2_000) : Integer.toString(own.size());
+                }
             };
             return new SessionStateMachine<>(machine, ResultCodec.TEXT);
         });

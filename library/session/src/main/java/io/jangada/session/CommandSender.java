@@ -3,6 +3,7 @@ package io.jangada.session;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NodeFailedException;
@@ -52,6 +53,8 @@ final class CommandSender<R> {
     /** The times of all running timers. A new one starts only if it is the earliest, so there are few. */
     private final TreeSet<Long> timers = new TreeSet<>((one, other) -> Long.signum(one - other));
 
+    /** A future of the node that was used last. */
+    private volatile CompletableFuture<?> prototype = new CompletableFuture<>();
     /** The reason why the session has ended; null while it is open. */
     private @Nullable String endReason;
 
@@ -83,6 +86,39 @@ final class CommandSender<R> {
             attempt = nextAttempt(command, now);
         }
         attempt.run();
+    }
+
+    /** Keeps a command unsent until {@link #resume}. It fails at its deadline, or at the end of the session. */
+    void hold(PendingCommand<R> command, Duration deadline) {
+        long now = clock.nanoTime();
+        synchronized (lock) {
+            command.startedNanos = now;
+            command.deadlineNanos = now + deadline.toNanos();
+            command.dueNanos = command.deadlineNanos;
+            command.waitsForRetry = true;
+            command.lastFailure = new OverloadedException("The command has waited for earlier ones until its deadline."
+                    + " Send fewer commands, or raise maxInFlight or the deadline");
+            pending.add(command);
+        }
+        wakeAt(now + deadline.toNanos());
+    }
+
+    void resume(PendingCommand<R> command) {
+        long now = clock.nanoTime();
+        Runnable next = () -> {};
+        synchronized (lock) {
+            if (!command.ended && command.deadlineNanos - now >= MIN_ATTEMPT_NANOS) {
+                next = nextAttempt(command, now);
+            } else if (pending.remove(command)) {
+                next = failure(command);
+            }
+        }
+        next.run();
+    }
+
+    /** Returns a future that, like those of the node, rejects a wait on the thread that applies commands. */
+    <T> CompletableFuture<T> newFuture() {
+        return prototype.newIncompleteFuture();
     }
 
     /** Stops all retries. Commands that have been sent can still get a reply. */
@@ -127,6 +163,8 @@ final class CommandSender<R> {
         } catch (Throwable e) {
             answer = CompletableFuture.failedFuture(e);
         }
+        CompletableFuture<?> ofNode = answer.newIncompleteFuture();
+        prototype = answer.isDone() ? prototype : ofNode;
         answer.whenComplete((reply, failure) -> {
             if (failure != null) {
                 failed(command, attempt, failure);
@@ -134,6 +172,7 @@ final class CommandSender<R> {
                     && refused.reason().passes()) {
                 failed(command, attempt, new OverloadedException(refused.detail()));
             } else {
+                prototype = ofNode;
                 replied(command, reply);
             }
         });
@@ -182,6 +221,7 @@ final class CommandSender<R> {
     private boolean isRetryable(Throwable why) {
         return why instanceof RaftException
                 && !(why instanceof CommandTooLargeException)
+                && !(why instanceof CommandRejectedException)
                 && !(why instanceof SessionExpiredException)
                 && !isEndOfNode(why);
     }

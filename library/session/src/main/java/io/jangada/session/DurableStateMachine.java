@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine with durable storage of its own, which also stores the session table of a
@@ -26,7 +27,7 @@ import java.util.Set;
  *
  * @param <R> the result of a command
  */
-public interface DurableStateMachine<R> extends StateMachine<R> {
+public interface DurableStateMachine<R extends @Nullable Object> extends StateMachine<R> {
 
     /** Returns the index of the last commit or restore in the storage; 0 if the storage is empty. */
     @Override

@@ -2,6 +2,7 @@ package io.jangada.session;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the commands of a {@link Session} to the group. Implement it to use several nodes, or a network protocol of
@@ -14,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * @param <R> the result of a command
  */
 @FunctionalInterface
-public interface Proposer<R> {
+public interface Proposer<R extends @Nullable Object> {
 
     /**
      * Replicates and applies a command, as {@link io.jangada.api.RaftNode#propose} does. Called by any thread; must not

@@ -1,17 +1,18 @@
 package io.jangada.session;
 
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts results of commands to bytes and back. The nodes store these bytes, to return the result again if a command
  * is repeated.
  *
- * <p>Called by the thread that applies commands. Equal results must give equal bytes on all nodes. An exception stops
- * the node.
+ * <p>Called by the thread that applies commands. Equal results must give equal bytes on all nodes. If the codec fails,
+ * a repeated command gets {@link SessionReply.ResultLost}. It need not support the result null.
  *
  * @param <R> the result of a command
  */
-public interface ResultCodec<R> {
+public interface ResultCodec<R extends @Nullable Object> {
 
     /** Converts strings to UTF-8. */
     ResultCodec<String> TEXT = new ResultCodec<>() {

@@ -11,6 +11,8 @@ import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.internal.RequestMemory;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-public final class Session<R> implements AutoCloseable {
+public final class Session<R extends @Nullable Object> implements AutoCloseable {
     /** The parts of a first sequence number. The time repeats after 199 days. */
     private static final int TIME_BITS = 34;
 
@@ -57,11 +59,13 @@ public final class Session<R> implements AutoCloseable {
     private final SessionOptions options;
     private final SessionClock clock;
     private final long id;
-    private final long keepAliveNanos;
+    final long keepAliveNanos;
     private final RequestMemory memory = new RequestMemory();
 
     private final Object lock = new Object();
     private final TreeSet<Long> unanswered = new TreeSet<>();
+    private final Set<Submission> waiting = new LinkedHashSet<>();
+    private boolean startsWaiting;
     private long nextSequence;
     /** The time of the last command or keep-alive that has a reply. */
     private long lastUsedNanos;
@@ -71,7 +75,7 @@ public final class Session<R> implements AutoCloseable {
     /** The reason why the session has ended; null while it is open. */
     private @Nullable String endReason;
 
-    private Session(Opening<R> opening, SessionReply.Opened<R> opened) {
+    Session(Opening<R> opening, SessionReply.Opened<R> opened) {
         this.sender = opening.sender;
         this.options = opening.options;
         this.clock = opening.clock;
@@ -100,15 +104,16 @@ public final class Session<R> implements AutoCloseable {
      * <p>The future fails like that of {@link #submit}, and with an {@link OverloadedException} if the group has
      * {@link SessionLimits#maxSessions} sessions until the deadline.
      */
-    public static <R> CompletableFuture<Session<R>> open(RaftNode<SessionReply<R>> node, SessionOptions options) {
+    public static <R extends @Nullable Object> CompletableFuture<Session<R>> open(
+            RaftNode<SessionReply<R>> node, SessionOptions options) {
         return open(node, options, SessionClock.system());
     }
 
     /** Opens a session that uses a node of this process. The session ends with the node. */
-    public static <R> CompletableFuture<Session<R>> open(
+    public static <R extends @Nullable Object> CompletableFuture<Session<R>> open(
             RaftNode<SessionReply<R>> node, SessionOptions options, SessionClock clock) {
         requireNonNull(node, "node");
-        return open(new CommandSender<>(NodeProposer.to(node), true, options, clock), options, clock);
+        return new Opening<>(new CommandSender<>(NodeProposer.to(node), true, options, clock), options, clock).start();
     }
 
     /**
@@ -118,17 +123,10 @@ public final class Session<R> implements AutoCloseable {
      * <p>If the future fails with an {@link OutcomeUnknownException}, the group may have a session without a client.
      * That session expires.
      */
-    public static <R> CompletableFuture<Session<R>> open(
+    public static <R extends @Nullable Object> CompletableFuture<Session<R>> open(
             Proposer<R> proposer, SessionOptions options, SessionClock clock) {
         requireNonNull(proposer, "proposer");
-        return open(new CommandSender<>(proposer, false, options, clock), options, clock);
-    }
-
-    private static <R> CompletableFuture<Session<R>> open(
-            CommandSender<R> sender, SessionOptions options, SessionClock clock) {
-        Opening<R> opening = new Opening<>(sender, options, clock);
-        sender.start(opening);
-        return opening.result;
+        return new Opening<>(new CommandSender<>(proposer, false, options, clock), options, clock).start();
     }
 
     /** Returns the identity of this session. A group uses it again only after a restore. */
@@ -151,8 +149,8 @@ public final class Session<R> implements AutoCloseable {
      * <p>The future fails with
      *
      * <ul>
-     *   <li>an {@link OverloadedException} if {@link SessionOptions#maxInFlight} commands are in progress, or if large
-     *       commands fill the eighth of the heap that all sessions share,
+     *   <li>an {@link OverloadedException} if {@link SessionOptions#maxInFlight} commands are in progress and it may
+     *       not {@linkplain SessionOptions#waiting wait}, or if the eighth of the heap that all sessions share is full,
      *   <li>a {@link SessionExpiredException} if the session has ended,
      *   <li>an {@link OutcomeUnknownException} after {@link SessionOptions#deadline}, if an attempt may have taken
      *       effect,
@@ -183,25 +181,27 @@ public final class Session<R> implements AutoCloseable {
         synchronized (lock) {
             if (closed || endReason != null) {
                 String why = endReason == null ? "Session " + id + " was closed. Open another session" : endReason;
-                return CompletableFuture.failedFuture(
-                        GroupErrors.named(sender.group, new SessionExpiredException(why, true)));
+                return rejected(new SessionExpiredException(why, true));
             }
-            if (unanswered.size() >= options.maxInFlight()) {
-                return CompletableFuture.failedFuture(GroupErrors.named(
-                        sender.group,
-                        new OverloadedException("Session " + id + " has "
-                                + unanswered.size() + " commands in progress, and maxInFlight is "
-                                + options.maxInFlight()
-                                + ". Wait until one of them completes")));
+            boolean waits = unanswered.size() >= options.maxInFlight() || !waiting.isEmpty();
+            if (waits && !options.waiting()) {
+                return rejected(new OverloadedException("Session " + id + " has " + unanswered.size()
+                        + " commands in progress, and maxInFlight is " + options.maxInFlight()
+                        + ". Wait until one of them completes, or use SessionOptions.withWaiting"));
             }
             // Another clock can drop its timers. The command would then never end, and keep the shared memory.
-            int reservedBytes = SharedTimer.CLOCK.getClass().isInstance(clock) ? command.length : 0;
-            if (!memory.reserve(reservedBytes)) {
-                return CompletableFuture.failedFuture(GroupErrors.named(sender.group, memory.rejection()));
+            boolean counts = waits || SharedTimer.CLOCK.getClass().isInstance(clock);
+            submission = new Submission(counts ? RequestMemory.costOf(command.length, waits) : 0);
+            submission.unsent = waits ? command.clone() : null;
+            if (!memory.reserve(submission.reservedBytes)) {
+                return rejected(memory.rejection());
             }
-            submission = new Submission(nextSequence, reservedBytes);
-            unanswered.add(nextSequence);
-            nextSequence++;
+            if (waits) {
+                waiting.add(submission);
+                sender.hold(submission, deadline);
+                return submission.result;
+            }
+            number(submission);
         }
         try {
             submission.encode(command);
@@ -211,6 +211,33 @@ public final class Session<R> implements AutoCloseable {
         }
         sender.start(submission, deadline);
         return submission.result;
+    }
+
+    private CompletableFuture<R> rejected(RaftException why) {
+        return CompletableFuture.failedFuture(GroupErrors.named(sender.group, why));
+    }
+
+    private void number(Submission submission) {
+        submission.sequence = nextSequence++;
+        unanswered.add(submission.sequence);
+    }
+
+    private boolean isIdle() {
+        return unanswered.isEmpty() && waiting.isEmpty();
+    }
+
+    /** Returns the next waiting command that can be sent, or null. */
+    private @Nullable Submission nextWaiting() {
+        synchronized (lock) {
+            startsWaiting = !waiting.isEmpty() && unanswered.size() < options.maxInFlight();
+            if (!startsWaiting) {
+                return null;
+            }
+            Submission next = waiting.iterator().next();
+            waiting.remove(next);
+            number(next);
+            return next;
+        }
     }
 
     /**
@@ -224,7 +251,7 @@ public final class Session<R> implements AutoCloseable {
                 return;
             }
             closed = true;
-            if (!unanswered.isEmpty()) {
+            if (!isIdle()) {
                 return;
             }
         }
@@ -235,9 +262,19 @@ public final class Session<R> implements AutoCloseable {
     private void ended(Submission submission) {
         memory.release(submission.reservedBytes);
         boolean last;
+        boolean starts;
         synchronized (lock) {
             unanswered.remove(submission.sequence);
-            last = closed && endReason == null && unanswered.isEmpty();
+            if (submission.sequence == 0) {
+                waiting.remove(submission);
+            }
+            last = closed && endReason == null && isIdle();
+            // One loop starts them, because commands that fail at once would otherwise overflow the stack.
+            starts = !waiting.isEmpty() && !startsWaiting;
+            startsWaiting |= starts;
+        }
+        for (Submission next = starts ? nextWaiting() : null; next != null; next = nextWaiting()) {
+            sender.resume(next);
         }
         if (last) {
             sender.start(new Closing());
@@ -283,19 +320,19 @@ public final class Session<R> implements AutoCloseable {
         return GroupErrors.named(sender.group, new SessionExpiredException(why, !mayHaveEffect));
     }
 
-    private static IllegalStateException unexpected(SessionReply<?> reply) {
+    static IllegalStateException unexpected(SessionReply<?> reply) {
         return new IllegalStateException("Unexpected reply to a session command: " + reply
                 + ". Run the same version of this program on all nodes");
     }
 
-    private void keepAliveLater(long delayNanos) {
+    void keepAliveLater(long delayNanos) {
         clock.after(delayNanos, this::keepAliveIfIdle);
     }
 
     private void keepAliveIfIdle() {
         long wait;
         synchronized (lock) {
-            if (endReason != null || (closed && unanswered.isEmpty())) {
+            if (endReason != null || (closed && isIdle())) {
                 return;
             }
             wait = lastUsedNanos + keepAliveNanos - clock.nanoTime();
@@ -307,50 +344,17 @@ public final class Session<R> implements AutoCloseable {
         }
     }
 
-    private static final class Opening<R> extends PendingCommand<R> {
-        final CompletableFuture<Session<R>> result = new CompletableFuture<>();
-        final CommandSender<R> sender;
-        final SessionOptions options;
-        final SessionClock clock;
-
-        Opening(CommandSender<R> sender, SessionOptions options, SessionClock clock) {
-            this.sender = sender;
-            this.options = options;
-            this.clock = clock;
-        }
-
-        @Override
-        byte[] encoded() {
-            return SessionCommand.open(clock.epochMillis());
-        }
-
-        @Override
-        void replied(SessionReply<R> reply, boolean earlierEffect) {
-            if (reply instanceof SessionReply.Opened<R> opened) {
-                Session<R> session = new Session<>(this, opened);
-                session.keepAliveLater(session.keepAliveNanos);
-                result.complete(session);
-            } else {
-                result.completeExceptionally(GroupErrors.named(sender.group, unexpected(reply)));
-            }
-        }
-
-        @Override
-        void failed(RaftException why) {
-            result.completeExceptionally(why);
-        }
-    }
-
     private final class Submission extends PendingCommand<R> {
-        final CompletableFuture<R> result = new CompletableFuture<>();
-        private final long sequence;
-        private final int reservedBytes;
+        final CompletableFuture<R> result = sender.newFuture();
+        private final long reservedBytes;
+        private long sequence;
+        /** The payload of a command that waits for its sequence number. */
+        private volatile byte @Nullable [] unsent;
         /** The bytes of the last attempt. The node may keep this array in its log, so never write to it. */
         private volatile byte[] bytes = {};
 
-        Submission(long sequence, int reservedBytes) {
+        Submission(long reservedBytes) {
             this.reservedBytes = reservedBytes;
-            this.sequence = sequence;
         }
 
         /** Copies the payload into the bytes to send, because the caller may modify its array later. */
@@ -362,7 +366,11 @@ public final class Session<R> implements AutoCloseable {
 
         @Override
         byte[] encoded() {
-            if (attempts > 1) {
+            byte[] payload = unsent;
+            if (payload != null) {
+                encode(payload);
+                unsent = null;
+            } else if (attempts > 1) {
                 encode(Arrays.copyOfRange(bytes, SessionCommand.EXECUTE_HEADER_BYTES, bytes.length));
             }
             return bytes;
@@ -374,6 +382,8 @@ public final class Session<R> implements AutoCloseable {
             if (reply instanceof SessionReply.Done<R> done) {
                 ended(this);
                 result.complete(done.result());
+            } else if (reply instanceof SessionReply.ResultLost<R> lost) {
+                failed(GroupErrors.named(sender.group, new OutcomeUnknownException(lost.detail())));
             } else if (reply instanceof SessionReply.Expired<R> || belongsToAnother(reply)) {
                 RaftException why = expired(earlierEffect);
                 ended(this);

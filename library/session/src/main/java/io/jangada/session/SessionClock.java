@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 public interface SessionClock {
 
     /**
-     * Returns the milliseconds since 1970. The group uses them to expire sessions. A clock that is ahead by half the
-     * time to live can end sessions early; one that lags behind does no harm.
+     * Returns the milliseconds since 1970. The group uses them to expire sessions. A node lowers a value that is ahead
+     * of the clocks of its group.
      */
     long epochMillis();
 

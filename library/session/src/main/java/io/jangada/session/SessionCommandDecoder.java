@@ -65,4 +65,16 @@ final class SessionCommandDecoder {
         }
         return value;
     }
+
+    /** Lowers the clock value of a valid command to a limit. */
+    static void limitClock(byte[] command, long limitMillis) {
+        if (command.length >= SessionCommandKind.OPEN.minBytes()
+                && ByteBuffer.wrap(command).getLong(2) > limitMillis) {
+            try {
+                SessionCommand.setClock(command, Math.min(decode(command).nowMillis(), limitMillis));
+            } catch (SessionFormatException e) {
+                // A wrapper of the state machine can have commands of its own.
+            }
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.jangada.session;
 
+import io.jangada.api.internal.NoSessionException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,9 +44,7 @@ final class SessionRecordsReader {
             throws SessionFormatException {
         byte[] bytes = records.get(SessionRecords.TABLE_KEY);
         if (bytes == null) {
-            throw new SessionFormatException("The storage has data up to index " + lastApplied + ", but no session"
-                    + " table. Wrap the state machine in a SessionStateMachine before the first command of the group,"
-                    + " and store the records of each commit");
+            throw noTable(lastApplied);
         }
         if (bytes.length > 0 && bytes[0] != SessionRecords.VERSION) {
             throw new SessionFormatException("The stored session table has version " + bytes[0]
@@ -55,7 +54,11 @@ final class SessionRecordsReader {
                 .position(1);
         long index = head.getLong();
         if (index != lastApplied) {
-            throw inconsistent("is at index " + index + ", but the data at index " + lastApplied);
+            // An earlier attempt to add sessions leaves a table that no command has used.
+            boolean unused = records.size() == 1 && index < lastApplied && head.getLong(bytes.length - Long.BYTES) == 0;
+            throw unused
+                    ? noTable(lastApplied)
+                    : inconsistent("is at index " + index + ", but the data at index " + lastApplied);
         }
         SessionSnapshotReader.requireSameStart(LimitsCodec.get(head), initialLimits);
         SessionTable table = new SessionTable(LimitsCodec.get(head), head.getLong());
@@ -118,5 +121,11 @@ final class SessionRecordsReader {
         return new SessionFormatException("The stored session table " + problem + ". Either the storage is damaged, or"
                 + " commit() or restore() does not store all changes atomically. Correct that, and delete the storage"
                 + " of this state machine: the node then rebuilds it from its snapshot and log");
+    }
+
+    private static SessionFormatException noTable(long lastApplied) {
+        return new SessionFormatException("The storage has data up to index " + lastApplied + ", but no session"
+                + " table. Either commit() does not store the records, or the data is from before the sessions. "
+                + NoSessionException.MIGRATION);
     }
 }

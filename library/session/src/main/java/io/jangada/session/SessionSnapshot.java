@@ -37,8 +37,8 @@ import java.util.List;
  *
  * All numbers are big endian. The encoding has no checksum, because the snapshot store has one.
  *
- * <p>If the snapshot of a {@link DurableStateMachine} has files, the table is a further file, {@link #TABLE_FILE}. The
- * snapshots of other state machines are always streams, because releases before 0.3.0 read only those.
+ * <p>For a folder, and for the files of a {@link DurableStateMachine}, the table is a further file,
+ * {@link #TABLE_FILE}. Other snapshots are always streams, because releases before 0.3.0 read only those.
  */
 final class SessionSnapshot implements StateSnapshot {
     static final int MAGIC = 0x4A534553;
@@ -52,10 +52,10 @@ final class SessionSnapshot implements StateSnapshot {
     private final long logTimeMillis;
     private final List<SessionTable.Row> sessions;
     private final StateSnapshot inner;
-    private final boolean durable;
+    private final boolean permitsFiles;
 
-    SessionSnapshot(SessionLimits initialLimits, SessionTable table, StateSnapshot inner, boolean durable) {
-        this.durable = durable;
+    SessionSnapshot(SessionLimits initialLimits, SessionTable table, StateSnapshot inner, boolean permitsFiles) {
+        this.permitsFiles = permitsFiles;
         this.initialLimits = initialLimits;
         this.limits = table.limits();
         this.logTimeMillis = table.logTimeMillis();
@@ -65,7 +65,7 @@ final class SessionSnapshot implements StateSnapshot {
 
     @Override
     public List<StateFile> files() throws IOException {
-        List<StateFile> files = new ArrayList<>(durable ? inner.files() : List.of());
+        List<StateFile> files = new ArrayList<>(permitsFiles ? inner.files() : List.of());
         if (files.stream().anyMatch(file -> file.name().equals(TABLE_FILE))) {
             throw new IOException("Cannot add the session table to the snapshot: it has a file named " + TABLE_FILE
                     + ". Give that file another name");
@@ -83,7 +83,7 @@ final class SessionSnapshot implements StateSnapshot {
         writeTable(out);
         WatchedStream state = new WatchedStream(out);
         inner.writeTo(state);
-        if (!durable && !state.hasBytes && !inner.files().isEmpty()) {
+        if (!permitsFiles && !state.hasBytes && !inner.files().isEmpty()) {
             throw new IOException("Cannot take a snapshot with sessions: the state consists of files, and writeTo()"
                     + " writes nothing. Write the state there too, or implement DurableStateMachine");
         }

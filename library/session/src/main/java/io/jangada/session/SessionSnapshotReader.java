@@ -1,5 +1,6 @@
 package io.jangada.session;
 
+import io.jangada.api.internal.NoSessionException;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.nio.ByteBuffer;
  */
 final class SessionSnapshotReader {
     static final String NO_TABLE = "The snapshot does not start with a session table. Probably it was taken before the"
-            + " state machine was wrapped in a SessionStateMachine. Wrap it before the first command of the group";
+            + " state machine was wrapped in a SessionStateMachine. " + NoSessionException.MIGRATION;
 
     private final SessionLimits initialLimits;
     private final DataInputStream in;

@@ -3,8 +3,11 @@ package io.jangada.session;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.FolderState;
+import io.jangada.api.internal.NoSessionException;
 import io.jangada.core.model.Membership;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -41,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command of the wrapped state machine
  */
-public final class SessionStateMachine<R> implements StateMachine<SessionReply<R>> {
+public final class SessionStateMachine<R extends @Nullable Object> implements StateMachine<SessionReply<R>> {
     private final StateMachine<R> inner;
     private final ResultCodec<R> codec;
     private final SessionLimits initialLimits;
@@ -122,12 +125,30 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
     }
 
     @Override
+    public void validateProposal(byte[] command) throws Exception {
+        SessionCommand decoded;
+        try {
+            decoded = SessionCommand.decode(command);
+        } catch (SessionFormatException e) {
+            throw new NoSessionException(e, SessionCommandDecoder::limitClock);
+        }
+        if (decoded instanceof SessionCommand.Execute execute) {
+            inner.validateProposal(execute.payload());
+        }
+    }
+
+    @Override
+    public boolean sharesSnapshotFiles() {
+        return inner.sharesSnapshotFiles();
+    }
+
+    @Override
     public SessionReply<R> apply(long index, long term, byte[] command) {
         SessionCommand decoded;
         try {
             decoded = SessionCommand.decode(command);
         } catch (SessionFormatException e) {
-            // Not an exception: it would stop every node.
+            // Releases up to 0.5.0 have logged such commands, and their members continue.
             return new SessionReply.Refused<>(SessionReply.Reason.MALFORMED, String.valueOf(e.getMessage()));
         }
         table.advanceTo(decoded.nowMillis());
@@ -181,7 +202,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
         }
         int position = session.find(command.sequence());
         if (position >= 0) {
-            return new SessionReply.Done<>(codec.decode(session.resultAt(position)), true);
+            return StoredResults.reply(codec, session.resultAt(position));
         }
         // Checked before the command is executed: afterwards, its result must be stored.
         Optional<SessionReply<R>> refusal = refusal(session, command);
@@ -189,7 +210,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
             return refusal.get();
         }
         R result = inner.apply(index, term, command.payload());
-        table.store(command.sessionId(), session, command.sequence(), codec.encode(result));
+        table.store(command.sessionId(), session, command.sequence(), StoredResults.encode(codec, result));
         return new SessionReply.Done<>(result, false);
     }
 
@@ -279,7 +300,9 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
 
     @Override
     public Optional<StateSnapshot> snapshot() {
-        return inner.snapshot().map(state -> new SessionSnapshot(initialLimits, table, state, durable != null));
+        return inner.snapshot()
+                .map(state -> new SessionSnapshot(
+                        initialLimits, table, state, durable != null || state instanceof FolderState));
     }
 
     /**
@@ -373,6 +396,18 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
             public void close() {}
         };
         return new SessionSnapshot(limits, new SessionTable(limits, 0), borrowed, true);
+    }
+
+    /**
+     * Returns a table without sessions. {@code PortableSnapshot.writeWith} adds it to the backup of a state machine
+     * that has run without sessions.
+     *
+     * @param limits the initial limits of the group that starts from that backup
+     */
+    public static StateFile emptyTable(SessionLimits limits) throws IOException {
+        ByteArrayOutputStream table = new ByteArrayOutputStream();
+        withoutSessions(StateSnapshot.of(new byte[0]), limits).writeTo(table);
+        return StateFile.of(SessionSnapshot.TABLE_FILE, table.toByteArray());
     }
 
     /** Returns the number of sessions. */

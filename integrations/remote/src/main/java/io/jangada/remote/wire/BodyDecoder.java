@@ -44,7 +44,7 @@ final class BodyDecoder {
             case VIEW -> view(in, false);
             case RESULT -> new FrameBody.Result(rest(in));
             case SESSION -> status(in);
-            case FAILURE -> new FrameBody.Failure(FailureKind.ofCode(in.get()), text(in));
+            case FAILURE -> FailureKind.decode(in.get(), text(in));
             case SELECT -> new FrameBody.Select(new GroupId(in.getLong()));
             case WATCH -> new FrameBody.Watch(new GroupId(in.getLong()));
             case GROUP_VIEW ->

@@ -1,5 +1,6 @@
 package io.jangada.remote.wire;
 
+import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
@@ -20,12 +21,23 @@ public enum FailureKind {
     /** The command may or may not take effect. */
     UNKNOWN(5),
     /** The command or query was executed, but its result cannot be sent. A retry does not help. */
-    NO_RESULT(6);
+    NO_RESULT(6),
+    /** No effect: the state machine rejects the command. */
+    REJECTED(4, "Rejected: "),
+    /** The command was executed, and its result is null. */
+    NULL_RESULT(6, "Null: ");
 
     final int code;
+    /** Precedes the reason. Clients before release 0.6.0 accept no further code, and see the more general kind. */
+    final String prefix;
 
     FailureKind(int code) {
+        this(code, "");
+    }
+
+    FailureKind(int code, String prefix) {
         this.code = code;
+        this.prefix = prefix;
     }
 
     /** Returns the kind for an exception of a node. */
@@ -33,16 +45,30 @@ public enum FailureKind {
         if (failure instanceof OverloadedException overloaded) {
             return overloaded.limit() == OverloadedException.Limit.SPACE ? NO_SPACE : OVERLOADED;
         }
+        if (failure instanceof CommandRejectedException) {
+            return REJECTED;
+        }
         if (failure instanceof CommandTooLargeException) {
             return TOO_LARGE;
         }
         return failure instanceof RaftException known && known.hadNoEffect() ? UNAVAILABLE : UNKNOWN;
     }
 
-    static FailureKind ofCode(int code) throws ProtocolException {
-        for (FailureKind kind : values()) {
-            if (kind.code == code) {
-                return kind;
+    /** Returns whether the request was executed. */
+    public boolean wasExecuted() {
+        return code == NO_RESULT.code;
+    }
+
+    /** Returns whether another attempt or another server would give the same failure. */
+    public boolean isFinal() {
+        return wasExecuted() || code == TOO_LARGE.code;
+    }
+
+    static FrameBody.Failure decode(int code, String text) throws ProtocolException {
+        FailureKind[] kinds = values();
+        for (int i = kinds.length - 1; i >= 0; i--) {
+            if (kinds[i].code == code && text.startsWith(kinds[i].prefix)) {
+                return new FrameBody.Failure(kinds[i], text.substring(kinds[i].prefix.length()));
             }
         }
         throw new ProtocolException("it sent a failure of the unknown kind " + code);
@@ -55,7 +81,8 @@ public enum FailureKind {
             case OVERLOADED -> new OverloadedException(message);
             case NO_SPACE -> new OverloadedException(OverloadedException.Limit.SPACE, message);
             case TOO_LARGE -> new CommandTooLargeException(message);
-            case UNKNOWN, NO_RESULT -> new OutcomeUnknownException(message);
+            case REJECTED -> new CommandRejectedException(message, null);
+            case UNKNOWN, NO_RESULT, NULL_RESULT -> new OutcomeUnknownException(message);
         };
     }
 }

@@ -53,7 +53,7 @@ public final class FrameWriter {
             body(out.writeLong(bound.identity()), bound.status());
             return FrameType.GROUP_SESSION;
         } else if (message instanceof FrameBody.Failure failure) {
-            text(out.writeByte(failure.kind().code), failure.reason());
+            text(out.writeByte(failure.kind().code), failure.kind().prefix + failure.reason());
             return FrameType.FAILURE;
         }
         return controlBody(out, message);

@@ -1,0 +1,179 @@
+package io.jangada.mistakes;
+
+import static io.jangada.mistakes.Nodes.bytes;
+import static io.jangada.mistakes.Nodes.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.Jangada;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.api.error.CommandRejectedException;
+import io.jangada.api.error.OverloadedException;
+import io.jangada.core.config.Limits;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.Session;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionLimits;
+import io.jangada.session.SessionOptions;
+import io.jangada.session.SessionReply;
+import io.jangada.session.SessionStateMachine;
+import io.jangada.storage.PortableSnapshot;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.GenericDeclaration;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(180)
+class SessionMistakesTest {
+    private final Nodes nodes;
+
+    SessionMistakesTest(@TempDir Path folder) {
+        nodes = new Nodes(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    private static SessionStateMachine<String> wrap(Text text) {
+        return new SessionStateMachine<>(text, ResultCodec.TEXT);
+    }
+
+    private static Session<String> open(RaftNode<SessionReply<String>> node) {
+        return Session.open(
+                        node,
+                        SessionOptions.DEFAULT
+                                .withDeadline(Duration.ofMinutes(2))
+                                .withAttemptTimeout(Duration.ofMinutes(2))
+                                .withMaxInFlight(1)
+                                .withWaiting(true))
+                .join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laterSessionsAreRefusedAndTheMigrationKeepsTheData(boolean inFolders) throws IOException {
+        nodes.restart(new Text()).propose(bytes("data")).join();
+        assertThatThrownBy(() -> nodes.restart(wrap(new Text())))
+                .hasMessageContaining("SessionStateMachine.emptyTable");
+
+        RaftNode<String> previous = nodes.restart(inFolders ? new Text().inFolders() : new Text());
+        previous.readBarrier().join();
+        Path migrated = nodes.folder.resolve("migrated");
+        try (InputStream in = Files.newInputStream(nodes.export(previous))) {
+            PortableSnapshot.open(in).writeWith(SessionStateMachine.emptyTable(SessionLimits.DEFAULT), migrated);
+        }
+        assertThat(failure(nodes.restart(wrap(new Text())).readBarrier()))
+                .hasMessageContainingAll("StateMachine.restore", "SessionStateMachine.emptyTable");
+        var node = nodes.start(2, Jangada.builder(wrap(new Text())).initialState(migrated));
+        assertThat(open(node).submit(bytes("!")).join()).isEqualTo("data!");
+    }
+
+    @Test
+    void aLogWithRefusedCommandsStillOpens() throws IOException {
+        // Without validation, as up to release 0.5.0.
+        RaftNode<SessionReply<String>> old = nodes.restart(wrap(new Text())::apply);
+        assertThat(old.propose(bytes("first")).join()).isInstanceOf(SessionReply.Refused.class);
+        open(old).submit(bytes("a")).join();
+        old.propose(bytes("last")).join();
+
+        var node = nodes.restart(wrap(new Text()));
+        assertThat(open(node).submit(bytes("b")).join()).isEqualTo("ab");
+        assertThat(failure(node.propose(bytes("plain"))))
+                .isInstanceOf(CommandRejectedException.class)
+                .hasMessageContaining("through a Session");
+    }
+
+    private static Text blockedUntil(CompletableFuture<?> released) {
+        return new Text() {
+            @Override
+            public String apply(long index, long term, byte[] command) {
+                released.join();
+                return super.apply(index, term, command);
+            }
+        };
+    }
+
+    @Test
+    void aCallbackCannotWaitForItsSession() throws Exception {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        var node = nodes.restart(wrap(blockedUntil(released)));
+        Session<String> session = open(node);
+        var second = session.submit(bytes("a"))
+                .thenApply(result -> session.submit(bytes("b")).join());
+        released.complete(true);
+        assertThat(failure(second)).hasMessageContaining("cannot wait for its node");
+        assertThat(failure(node.read(() -> open(node)))).hasMessageContaining("cannot wait for its node");
+    }
+
+    @Test
+    void commandsWaitInOrderWithinTheirDeadlineAndTheMemory() throws IOException {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        Session<String> session = open(nodes.restart(wrap(blockedUntil(released))));
+        session.submit(bytes("a"));
+        var rejected = IntStream.range(0, 5_000)
+                .mapToObj(i -> session.submit(new byte[0]))
+                .toList();
+        session.submit(bytes("b"));
+        Throwable late = failure(session.submit(bytes("late"), Duration.ofMillis(1)));
+        var last = session.submit(bytes("c"));
+        byte[] large = new byte[Limits.DEFAULT.maxCommandBytes()];
+        var excess = Stream.generate(() -> session.submit(large))
+                .filter(CompletableFuture::isDone)
+                .findFirst();
+        session.close();
+        released.complete(true);
+        assertThat(late).isInstanceOf(OverloadedException.class).hasMessageContaining("has waited");
+        assertThat(failure(excess.orElseThrow())).hasMessageContaining("-Xmx");
+        assertThat(last.join()).isEqualTo("abc");
+        assertThat(rejected).allMatch(each -> failure(each) instanceof CommandRejectedException);
+    }
+
+    @Test
+    void aRepetitionReportsAResultThatTheCodecHasLost() {
+        var machine = new SessionStateMachine<>(new Text(), new ResultCodec<String>() {
+            @Override
+            public byte[] encode(String result) {
+                throw new AssertionError();
+            }
+
+            @Override
+            public String decode(byte[] bytes) {
+                return "wrong";
+            }
+        });
+        machine.apply(1, 1, SessionCommand.open(0));
+        byte[] command = SessionCommand.of(1, 1, 0, 0, bytes("a"));
+        assertThat(machine.apply(2, 1, command)).isEqualTo(new SessionReply.Done<>("a", false));
+        assertThat(machine.apply(3, 1, command)).isInstanceOf(SessionReply.ResultLost.class);
+    }
+
+    @Test
+    void kotlinMayUseNullableResults() throws NoSuchMethodException {
+        assertThat(List.<GenericDeclaration>of(
+                        StateMachine.class,
+                        RaftNode.class,
+                        Session.class,
+                        SessionReply.Done.class,
+                        RaftNode.class.getMethod("read", Supplier.class),
+                        Jangada.class.getMethod("builder", StateMachine.class)))
+                .allMatch(each ->
+                        each.getTypeParameters()[0].getAnnotatedBounds()[0].isAnnotationPresent(Nullable.class));
+    }
+}
