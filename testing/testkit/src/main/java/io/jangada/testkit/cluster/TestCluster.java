@@ -32,6 +32,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Real nodes in one JVM, to test a state machine. They need no ports and no files.
@@ -51,7 +52,7 @@ import java.util.stream.LongStream;
  * @param <R> the result of a command
  * @param <M> the state machine
  */
-public final class TestCluster<R, M extends StateMachine<R>> implements AutoCloseable {
+public final class TestCluster<R extends @Nullable Object, M extends StateMachine<R>> implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final long TICK_MILLIS = 10;
 
@@ -79,7 +80,8 @@ public final class TestCluster<R, M extends StateMachine<R>> implements AutoClos
      * @param nodes the number of nodes, from 1
      * @param stateMachine creates a new, empty state machine for each start of a node
      */
-    public static <R, M extends StateMachine<R>> TestCluster<R, M> of(int nodes, Supplier<? extends M> stateMachine) {
+    public static <R extends @Nullable Object, M extends StateMachine<R>> TestCluster<R, M> of(
+            int nodes, Supplier<? extends M> stateMachine) {
         return ofNumbered(nodes, number -> stateMachine.get());
     }
 
@@ -88,7 +90,7 @@ public final class TestCluster<R, M extends StateMachine<R>> implements AutoClos
      *
      * @param stateMachine creates the state machine for each start of the node with this number, from 1
      */
-    public static <R, M extends StateMachine<R>> TestCluster<R, M> ofNumbered(
+    public static <R extends @Nullable Object, M extends StateMachine<R>> TestCluster<R, M> ofNumbered(
             int nodes, IntFunction<? extends M> stateMachine) {
         if (nodes < 1) {
             throw new IllegalArgumentException("nodes is " + nodes + "; a cluster has at least 1 node");
@@ -251,7 +253,7 @@ public final class TestCluster<R, M extends StateMachine<R>> implements AutoClos
     }
 
     /** Queries the state machine of the leader. The result includes all commands that were acknowledged before. */
-    public <Q> Q read(Function<? super M, ? extends Q> query) {
+    public <Q extends @Nullable Object> Q read(Function<? super M, ? extends Q> query) {
         return leader().read(query);
     }
 

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  * @param <M> the state machine
  */
-public final class TestNode<R, M extends StateMachine<R>> {
+public final class TestNode<R extends @Nullable Object, M extends StateMachine<R>> {
     /** Heartbeats each 30 ms, elections after 300 to 600 ms. */
     private static final Timing TIMING = Timing.ofMillis(30, 300, 600);
 
@@ -160,7 +160,7 @@ public final class TestNode<R, M extends StateMachine<R>> {
      *
      * @param query runs on the thread that applies commands
      */
-    public <Q> Q read(Function<? super M, ? extends Q> query) {
+    public <Q extends @Nullable Object> Q read(Function<? super M, ? extends Q> query) {
         Q result = query(query);
         cluster.events().add(this + ": read -> " + describe(result));
         return result;
@@ -191,13 +191,13 @@ public final class TestNode<R, M extends StateMachine<R>> {
     }
 
     /** Queries the state machine without an event. */
-    <Q> Q query(Function<? super M, ? extends Q> query) {
+    <Q extends @Nullable Object> Q query(Function<? super M, ? extends Q> query) {
         cluster.awaitLeaderOf(this);
         return read(ReadLevel.LINEARIZABLE, query);
     }
 
     /** Queries the state machine of this node. The result can be old, and the node needs no leader. */
-    public <Q> Q readLocally(Function<? super M, ? extends Q> query) {
+    public <Q extends @Nullable Object> Q readLocally(Function<? super M, ? extends Q> query) {
         return read(ReadLevel.LOCAL, query);
     }
 

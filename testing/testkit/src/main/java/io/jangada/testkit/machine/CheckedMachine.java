@@ -31,7 +31,7 @@ final class CheckedMachine<R, M extends StateMachine<R>> implements BatchingStat
 
     private final String node;
     private final StateMachine<Long> simulated;
-    private final M tested;
+    final M tested;
     private final ReplicaLedger<R, M> ledger;
     /** The last entry that the state machine of the user has applied. */
     private long lastIndex;

@@ -6,19 +6,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a simulation that tests nothing, because the state machine ignores or rejects all commands: the state never
- * changes, and all results are equal.
+ * changes.
  */
 final class CommandEffects {
     private @Nullable SortedMap<String, String> firstResult;
     private @Nullable SortedMap<String, String> firstState;
+    private boolean resultsDiffer;
     private boolean any;
 
-    /** Records a result. One that cannot be read may show an effect. */
+    /** Records a result. Different results show no effect, because each can be an error message. */
     void result(Optional<SortedMap<String, String>> lines) {
         if (firstResult == null) {
             firstResult = lines.orElse(null);
         }
-        any = any || lines.isEmpty() || !lines.get().equals(firstResult);
+        resultsDiffer |= lines.isEmpty() || !lines.get().equals(firstResult);
     }
 
     /** Records a state. One that cannot be read may show an effect. */
@@ -34,8 +35,8 @@ final class CommandEffects {
         return any;
     }
 
-    /** Returns the result of all commands, for a message. */
-    String onlyResult() {
-        return firstResult == null ? "" : String.join(", ", firstResult.values());
+    String describeResults() {
+        return (resultsDiffer ? "the first result was " : "each result was ")
+                + (firstResult == null ? "" : String.join(", ", firstResult.values()));
     }
 }

@@ -1,6 +1,9 @@
 package io.jangada.testkit.machine;
 
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.NoSessionException;
+import io.jangada.session.SessionReply;
+import io.jangada.session.SessionStateMachine;
 import io.jangada.testkit.state.MachineState;
 import io.jangada.testkit.state.StateDifferences;
 import io.jangada.testkit.state.StateText;
@@ -14,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +63,8 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
     private final Map<Long, Seen> states = new HashMap<>();
     private final SessionClients sessions;
     private final CommandEffects effects;
+    private final @Nullable Function<? super M, ?> view;
+    private final Map<String, M> open = new TreeMap<>();
     private long executed;
     private @Nullable Object lastRejection;
     private long interval = 1;
@@ -71,7 +77,9 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
             Predicate<? super M> invariant,
             @Nullable StateMachine<R> model,
             SessionClients sessions,
-            CommandEffects effects) {
+            CommandEffects effects,
+            @Nullable Function<? super M, ?> view) {
+        this.view = view;
         this.sessions = sessions;
         this.effects = effects;
         this.invariant = invariant;
@@ -127,16 +135,56 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
 
     void started(String node, M stateMachine) {
         starts++;
+        close(open.put(node, stateMachine));
         if (stateMachine.lastApplied() != 0) {
             fail(
                     0,
-                    node + " has started with a state that is not empty. The simulator needs state machines in memory."
-                            + " Use TestCluster for others",
+                    node + " has started with a state that is not empty. Keep state machines in memory, or give each"
+                            + " one new storage. Use TestCluster for restarts with stored data",
                     null);
         }
         stopIfFailed();
         if (starts == 1) {
-            effects.state(watch(node + " cannot describe its empty state", () -> MachineState.of(stateMachine)));
+            effects.state(watch(node + " cannot describe its empty state", () -> stateOf(stateMachine)));
+        }
+    }
+
+    private Optional<SortedMap<String, String>> stateOf(M stateMachine) {
+        if (view == null) {
+            return MachineState.of(stateMachine);
+        }
+        try {
+            return Optional.of(StateText.ofView(view.apply(stateMachine)));
+        } catch (RuntimeException | Error e) {
+            fail(Long.MAX_VALUE, "the view of the state fails: " + e, e);
+            return Optional.empty();
+        }
+    }
+
+    void closeAll() {
+        open.values().forEach(this::close);
+    }
+
+    private void close(@Nullable Object stateMachine) {
+        try {
+            if (stateMachine instanceof SessionStateMachine<?> wrapper) {
+                close(wrapper.wrapped());
+            } else if (view != null && stateMachine instanceof AutoCloseable closeable) {
+                closeable.close();
+            }
+        } catch (Exception e) {
+            fail(Long.MAX_VALUE, "the state machine cannot be closed: " + e, e);
+        }
+    }
+
+    /** Returns whether a node would propose the command. The reply to a command without a session opens sessions. */
+    boolean accepts(M stateMachine, byte[] command) {
+        try {
+            stateMachine.validateProposal(command);
+            return true;
+        } catch (Exception | Error e) {
+            lastRejection = e;
+            return e instanceof NoSessionException;
         }
     }
 
@@ -146,6 +194,9 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
 
     /** Compares the result of a command with that of the other replicas and of the model. */
     void applied(String replica, Entry entry, byte[] command, @Nullable R result) {
+        if (result instanceof SessionReply.ResultLost<?> lost) {
+            fail(entry.index(), replica + " cannot repeat " + entry + ": " + lost.detail(), null);
+        }
         if (entries.putIfAbsent(entry.index(), entry) == null) {
             if (sessions.applied(result)) {
                 executed++;
@@ -194,7 +245,7 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
     /** Checks a state, but does not stop the replica after a failure. */
     void checkLast(String replica, long index, M stateMachine) {
         String where = entries.containsKey(index) ? "after " + entries.get(index) : "after entry " + index;
-        Optional<SortedMap<String, String>> readable = MachineState.of(stateMachine);
+        Optional<SortedMap<String, String>> readable = stateOf(stateMachine);
         effects.state(readable);
         SortedMap<String, String> state = readable.orElseGet(TreeMap::new);
         interval = Math.max(interval, 1 + state.size() / LARGE_STATE);

@@ -84,7 +84,10 @@ final class SimulatedReplicas<R, M extends StateMachine<R>> implements SimProces
 
     private void propose(Replica<R, M> replica) {
         byte[] command = requireNonNull(commands.apply(commandRandom), "the next command");
-        replica.process().node().propose(CheckedMachine.encode(ledger.sessions().encode(command)));
+        byte[] encoded = ledger.sessions().encode(command);
+        if (ledger.accepts(replica.stateMachine().tested, encoded)) {
+            replica.process().node().propose(CheckedMachine.encode(encoded));
+        }
     }
 
     @Override

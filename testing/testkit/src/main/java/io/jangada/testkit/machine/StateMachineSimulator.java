@@ -33,13 +33,12 @@ import org.jspecify.annotations.Nullable;
  * <p>If the state machine is a {@code SessionStateMachine}, create commands for the state machine inside it. The
  * simulator opens sessions, sends the commands through them, and repeats some.
  *
- * <p>The state machine must be in memory ({@link StateMachine#lastApplied} returns 0). {@code TestCluster} tests
- * others.
+ * <p>Each new state machine must be empty. If it keeps its state in a database, set a {@link #view}.
  *
  * @param <R> the result of a command
  * @param <M> the state machine
  */
-public final class StateMachineSimulator<R, M extends StateMachine<R>> {
+public final class StateMachineSimulator<R extends @Nullable Object, M extends StateMachine<R>> {
     private static final int DEFAULT_RUNS = 10;
     /** The mean number of proposed commands in a run. */
     private static final int COMMANDS = 200;
@@ -48,6 +47,7 @@ public final class StateMachineSimulator<R, M extends StateMachine<R>> {
     private final Function<? super Random, byte[]> commands;
     private Predicate<? super M> invariant = state -> true;
     private @Nullable Supplier<? extends StateMachine<R>> model;
+    private @Nullable Function<? super M, ?> view;
 
     private StateMachineSimulator(Supplier<? extends M> stateMachine, Function<? super Random, byte[]> commands) {
         this.stateMachine = requireNonNull(stateMachine, "stateMachine");
@@ -60,7 +60,7 @@ public final class StateMachineSimulator<R, M extends StateMachine<R>> {
      * @param stateMachine creates a new, empty state machine
      * @param commands returns the next command. For repeatable runs, it uses no other source of random numbers
      */
-    public static <R, M extends StateMachine<R>> StateMachineSimulator<R, M> of(
+    public static <R extends @Nullable Object, M extends StateMachine<R>> StateMachineSimulator<R, M> of(
             Supplier<? extends M> stateMachine, Function<? super Random, byte[]> commands) {
         return new StateMachineSimulator<>(stateMachine, commands);
     }
@@ -68,6 +68,15 @@ public final class StateMachineSimulator<R, M extends StateMachine<R>> {
     /** Sets a condition that must hold in each state. It can also throw an exception, for example from an assertion. */
     public StateMachineSimulator<R, M> invariant(Predicate<? super M> condition) {
         invariant = requireNonNull(condition, "condition");
+        return this;
+    }
+
+    /**
+     * Compares the result of this function in place of the fields, such as the rows of a database. The simulator then
+     * also closes each state machine that is {@link AutoCloseable}, even inside sessions.
+     */
+    public StateMachineSimulator<R, M> view(Function<? super M, ?> state) {
+        view = requireNonNull(state, "state");
         return this;
     }
 
@@ -104,8 +113,8 @@ public final class StateMachineSimulator<R, M extends StateMachine<R>> {
         }
         if (!effects.any()) {
             throw new IllegalStateException("None of " + total.commands() + " commands took effect, so nothing was"
-                    + " tested: the state never changed, and each result was " + effects.onlyResult()
-                    + ". Create commands that the state machine accepts");
+                    + " tested: the state never changed, and " + effects.describeResults()
+                    + ". Create commands that the state machine accepts, or set a view() of its state");
         }
         return total;
     }
@@ -116,11 +125,17 @@ public final class StateMachineSimulator<R, M extends StateMachine<R>> {
                 invariant,
                 simpler == null ? null : simpler.get(),
                 new SessionClients(new SimRandom(seed).fork("sessions of the user")),
-                effects);
+                effects,
+                view);
         FaultPlan plan = MachinePlan.of(seed);
         SimulatedReplicas<R, M> replicas =
                 new SimulatedReplicas<>(stateMachine, ledger, commands, seed, plan.chaosNanos() / COMMANDS);
-        SimReport report = Simulation.run(seed, plan, replicas, replicas);
+        SimReport report;
+        try {
+            report = Simulation.run(seed, plan, replicas, replicas);
+        } finally {
+            ledger.closeAll();
+        }
         ReplicaLedger.Failure failure = ledger.failure();
         if (failure != null) {
             throw new AssertionError(
@@ -142,6 +157,9 @@ public final class StateMachineSimulator<R, M extends StateMachine<R>> {
     }
 
     private static String advice(@Nullable Object lastRejection) {
+        if (lastRejection instanceof Throwable) {
+            return "validateProposal threw " + lastRejection + ". Create commands that it accepts";
+        }
         return lastRejection == null
                 ? "The nodes rejected all commands. Create commands of at most "
                         + (Limits.DEFAULT.maxCommandBytes() - 1) + " bytes"

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * hold no data, such as locks, threads, paths and loggers, are left out, and so are static and transient fields.
  */
 public final class StateText {
+    private static final String ANY_PROJECT = "*";
+
     private final SortedMap<String, String> lines = new TreeMap<>();
     /** The objects that contain the current one, to detect cycles. */
     private final Set<Object> outer = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -47,6 +49,16 @@ public final class StateText {
         StateText text = new StateText();
         text.add("", state, state == null ? "" : projectOf(state.getClass()));
         return text.complete ? Optional.of(text.lines) : Optional.empty();
+    }
+
+    /** Returns the lines of data that a user has selected. The fields of all classes outside Java itself are read. */
+    public static SortedMap<String, String> ofView(@Nullable Object data) {
+        StateText text = new StateText();
+        text.add("", data, ANY_PROJECT);
+        if (!text.complete) {
+            throw new IllegalStateException("Cannot read the fields of " + data + ". Return collections or strings");
+        }
+        return text.lines;
     }
 
     /** Returns the first two names of the package, which the classes of one project usually share. */
@@ -143,7 +155,7 @@ public final class StateText {
         if (type.isHidden() || type.isSynthetic()) {
             return; // A lambda
         }
-        if (projectOf(type).equals(project)) {
+        if (projectOf(type).equals(project) || (project.equals(ANY_PROJECT) && !isOfJava(value))) {
             addFields(path, value, project);
         } else if (value instanceof StateMachine<?>) {
             // The state machine of the user in one of the library, such as SessionStateMachine.

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -346,5 +347,58 @@ final class StateMachineSimulatorTest {
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("the state never changed, and each result was -7");
         }
+    }
+
+    /** Its state is in no field that the simulator reads, and each result differs. */
+    private static final class Database implements StateMachine<Long>, AutoCloseable {
+        private final transient List<Long> rows = new ArrayList<>();
+        private final transient Consumer<List<Long>> statement;
+        private transient boolean closed;
+
+        Database(Consumer<List<Long>> statement) {
+            this.statement = statement;
+        }
+
+        @Override
+        public void validateProposal(byte[] command) {
+            assertThat(command).isNotEmpty();
+        }
+
+        @Override
+        public Long apply(long index, long term, byte[] command) {
+            statement.accept(rows);
+            return index;
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+        }
+    }
+
+    @Test
+    void aViewShowsDifferencesOutsideTheFields() {
+        List<Database> all = new ArrayList<>();
+        Supplier<Database> databases = () -> {
+            long own = all.size();
+            all.add(new Database(rows -> rows.add(own)));
+            return all.get(all.size() - 1);
+        };
+        assertThatThrownBy(StateMachineSimulator.of(databases, random -> new byte[1])
+                        .view(each -> each.rows)::run)
+                .hasMessageContaining("the states differ");
+        assertThat(all).allMatch(each -> each.closed);
+    }
+
+    @Test
+    void neitherDifferentResultsNorRejectionsAreAnEffect() {
+        Supplier<Database> databases = () -> new Database(rows -> {});
+        assertThatThrownBy(() -> StateMachineSimulator.of(databases, random -> new byte[1])
+                        .view(each -> each.rows)
+                        .run(1))
+                .hasMessageContaining("the state never changed");
+        assertThatThrownBy(() -> StateMachineSimulator.of(databases, random -> new byte[0])
+                        .run(1))
+                .hasMessageContainingAll("no command took effect", "validateProposal threw");
     }
 }

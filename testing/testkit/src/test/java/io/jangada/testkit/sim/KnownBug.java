@@ -92,6 +92,7 @@ public record KnownBug(String name, String description, Map<String, String> note
             case "intact" -> "";
             case "one log" -> " of one log";
             case "shared" -> " on hosts";
+            case "careless" -> " with mistakes";
             case "erased" -> " with an operator";
             case "lost snapshots" -> " with lost snapshots";
             default -> " with damage";
@@ -103,13 +104,13 @@ public record KnownBug(String name, String description, Map<String, String> note
     FaultPlan planFor(long seed) {
         FaultPlan plan =
                 switch (notes.getOrDefault("disks", "intact")) {
-                    case "intact", "one log", "erased" -> FaultPlan.of(seed);
+                    case "intact", "one log", "erased", "careless" -> FaultPlan.of(seed);
                     case "shared" -> FaultPlan.onHosts(seed);
                     case "damaged" -> FaultPlan.decaying(seed);
                     case "lost snapshots" -> LostSnapshotPlans.of(seed);
                     default ->
                         throw new IllegalArgumentException(name + " has the disks '" + note("disks")
-                                + "'; use damaged, erased, shared, lost snapshots or one log");
+                                + "'; use careless, damaged, erased, shared, lost snapshots or one log");
                 };
         String only = note("only");
         plan = only == null ? plan : withOnly(Fault.valueOf(only), plan);

@@ -1,6 +1,7 @@
 package io.jangada.testkit.sim;
 
 import io.jangada.OperatorSimulationTest;
+import io.jangada.testkit.careless.CarelessSimulationTest;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.explore.Worlds;
 import io.jangada.testkit.lab.defects.DefectiveCopy;
@@ -76,6 +77,8 @@ final class KnownBugSearch {
     private static String run(KnownBug bug, long seed) {
         if ("erased".equals(bug.note("disks"))) {
             return OperatorSimulationTest.failureOf(seed);
+        } else if ("careless".equals(bug.note("disks"))) {
+            return new CarelessSimulationTest().failureOf(seed);
         } else if (bug.needsOnlyALog()) {
             return describe(LogDecayRun.of(seed, false).violation());
         }

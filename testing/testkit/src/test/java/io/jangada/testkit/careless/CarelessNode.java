@@ -1,0 +1,293 @@
+package io.jangada.testkit.careless;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.jangada.api.ClusterId;
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.config.Options;
+import io.jangada.core.config.RaftConfig;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.config.Timing;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.node.LocalNode;
+import io.jangada.node.NodeConfig;
+import io.jangada.node.Worker;
+import io.jangada.session.Session;
+import io.jangada.session.SessionClock;
+import io.jangada.session.SessionOptions;
+import io.jangada.session.SessionReply;
+import io.jangada.session.SessionStateMachine;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.disk.ForwardingDisk;
+import io.jangada.storage.disk.ForwardingFile;
+import io.jangada.storage.disk.RealDisk;
+import io.jangada.testkit.disk.SimDisk;
+import io.jangada.testkit.disk.Survival;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A member with its disk, its settings and its client. It runs the production node in virtual time. */
+final class CarelessNode implements Transport {
+    private static final long TWO_HOURS = 7_200_000;
+
+    final NodeId id;
+    CarelessMachine.Store store = new CarelessMachine.Store();
+    String skipEntries = "";
+    boolean fixed;
+    boolean sessions;
+    boolean isolated;
+
+    @Nullable
+    LocalNode<?> node;
+
+    private final CarelessRun run;
+    private final Membership first;
+    private final Disk disk;
+    private final List<Closeable> files = new ArrayList<>();
+    private List<String> lines = List.of();
+    private @Nullable Function<byte[], CompletableFuture<String>> client;
+    private @Nullable MessageReceiver receiver;
+    private long incarnation;
+    private int starts;
+
+    CarelessNode(CarelessRun run, NodeId id, Membership first) {
+        this.run = run;
+        this.id = id;
+        this.first = first;
+        this.sessions = run.sessions;
+        this.disk = run.usesFiles()
+                ? new Unsynced(
+                        CarelessRun.unchecked(() -> RealDisk.open(Files.createDirectory(run.folder.resolve("n" + id)))))
+                : new SimDisk("disk");
+    }
+
+    /** A real folder, because only that has links. It loses no data, so it needs no syncs. */
+    private static final class Unsynced extends ForwardingDisk {
+        Unsynced(Disk real) {
+            super(real);
+        }
+
+        private static DiskFile unsynced(DiskFile file) {
+            return new ForwardingFile(file) {
+                @Override
+                public void force(boolean metadata) {}
+            };
+        }
+
+        @Override
+        public DiskFile open(String name) throws IOException {
+            return unsynced(super.open(name));
+        }
+
+        @Override
+        public DiskFile create(String name) throws IOException {
+            return unsynced(super.create(name));
+        }
+
+        @Override
+        public void sync() {}
+
+        @Override
+        public long usableBytes() {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    private final class Time implements Clock, SessionClock {
+        private final int start = starts;
+        private final boolean ahead;
+
+        Time(boolean ahead) {
+            this.ahead = ahead;
+        }
+
+        @Override
+        public long nanoTime() {
+            return run.clock.now();
+        }
+
+        @Override
+        public long epochMillis() {
+            return 1_000_000 + nanoTime() / 1_000_000 + (ahead ? TWO_HOURS : 0);
+        }
+
+        @Override
+        public void after(long delayNanos, Runnable task) {
+            run.clock.after(delayNanos, () -> {
+                if (start == starts) {
+                    task.run();
+                }
+            });
+        }
+    }
+
+    void restart() {
+        close();
+        run.trace(
+                id + " starts with '" + skipEntries + "'" + (fixed ? ", fixed" : "") + (sessions ? ", sessions" : ""));
+        Path file = run.folder.resolve("export" + id);
+        CarelessMachine machine =
+                switch (run.kind) {
+                    case 0 -> new CarelessMachine(run, file, fixed);
+                    case 1 -> new CarelessMachine.Batching(run, file, fixed);
+                    default -> new CarelessMachine.Durable(run, file, fixed, store);
+                };
+        lines = machine.lines;
+        boolean ahead = sessions && id.value() == 2 && run.makes(Mistake.MEMBER_CLOCK_AHEAD);
+        try {
+            if (sessions) {
+                open(
+                        start(new SessionStateMachine<>(machine, CarelessMachine.CODEC), new Time(ahead)),
+                        new Time(ahead || run.makes(Mistake.CLIENT_CLOCK_AHEAD)));
+            } else {
+                client = start(machine, new Time(false))::propose;
+            }
+        } catch (IOException | RuntimeException e) {
+            run.followAdvice(this, e.toString());
+        }
+    }
+
+    private void open(RaftNode<SessionReply<String>> started, Time time) {
+        SessionOptions options =
+                SessionOptions.DEFAULT.withMaxInFlight(2).withWaiting(true).withAttemptTimeout(Duration.ofSeconds(1));
+        Session.open(started, options, time).whenComplete((session, failure) -> {
+            if (failure == null) {
+                client = command -> session.submit(command, Duration.ofSeconds(3));
+            } else {
+                time.after(1_000_000_000, () -> open(started, time));
+            }
+        });
+    }
+
+    private <R> LocalNode<R> start(StateMachine<R> machine, Time time) throws IOException {
+        SegmentedLog log = SegmentedLog.open(
+                disk,
+                new LogIdentity(new ClusterId(1), id),
+                new LogOptions(64 << 10, 4 << 10, 0, run.random::next, Runnable::run, 0));
+        files.add(log::close);
+        SnapshotFiles snapshots = SnapshotFiles.open(log, new SnapshotOptions(2, 4 << 10));
+        files.add(0, snapshots::close);
+        run.checks.require(snapshots.newestDamagedIndex() == 0, "OwnSnapshot", "node " + id + " has a damaged one");
+        incarnation = log.incarnation();
+        RaftConfig raft = new RaftConfig(
+                id,
+                first,
+                Timing.ofMillis(100, 300, 600),
+                run.limits,
+                SnapshotLimits.DEFAULT.withTrailingEntries(2),
+                Options.DEFAULT.withIncarnation(incarnation));
+        NodeConfig config = new NodeConfig(raft, GroupId.FIRST, Duration.ofSeconds(2), 256, 1_000, run.policy);
+        LocalNode<R> started =
+                LocalNode.assemble(config, new LocalNode.Ports(log, snapshots, this, time), machine, run.random.next());
+        started.skipEntries(skipEntries);
+        for (Worker worker : started.workers()) {
+            if (!worker.roleName().equals("snapshot") || !run.makes(Mistake.SNAPSHOT_HANGS)) {
+                long[] planned = {Long.MAX_VALUE};
+                worker.onWork(() -> plan(worker, time, planned, time.nanoTime() + run.delay()));
+                plan(worker, time, planned, time.nanoTime());
+            }
+        }
+        node = started;
+        return started;
+    }
+
+    private static void plan(Worker worker, Time time, long[] planned, long atNanos) {
+        if (atNanos < planned[0]) {
+            planned[0] = atNanos;
+            time.after(atNanos - time.nanoTime(), () -> {
+                if (planned[0] == atNanos) {
+                    planned[0] = Long.MAX_VALUE;
+                    plan(worker, time, planned, Math.max(time.nanoTime() + 100_000, worker.runOnce(time.nanoTime())));
+                }
+            });
+        }
+    }
+
+    void propose(String command) {
+        if (client != null) {
+            client.apply(command.getBytes(UTF_8))
+                    .whenComplete((result, failure) -> run.checks.commandEnded(command, result, failure));
+        }
+    }
+
+    CompletableFuture<List<String>> read() {
+        CompletableFuture<List<String>> result =
+                node == null ? new CompletableFuture<>() : node.read(() -> List.copyOf(lines));
+        result.thenAccept(run.checks.readBegins());
+        return result;
+    }
+
+    /** Returns the error that a client gets from this node if it has stopped, and otherwise "". */
+    String error() {
+        return node == null || node.status().failure() == null
+                ? ""
+                : node.takeSnapshot()
+                        .handle((taken, failure) -> failure.toString())
+                        .join();
+    }
+
+    @Override
+    public void register(GroupId group, MessageReceiver own) {
+        for (CarelessNode peer : run.nodes) {
+            if (peer.receiver != null) {
+                peer.receiver.peerConnected(id, incarnation, EnumSet.allOf(PeerFeature.class));
+                own.peerConnected(peer.id, peer.incarnation, EnumSet.allOf(PeerFeature.class));
+            }
+        }
+        receiver = own;
+    }
+
+    @Override
+    public void send(GroupId group, Message message) {
+        for (CarelessNode peer : run.nodes) {
+            MessageReceiver target = peer.receiver;
+            if (peer.id.equals(message.to()) && target != null && !isolated && !peer.isolated) {
+                run.clock.after(run.delay(), () -> target.receive(message));
+            }
+        }
+    }
+
+    @Override
+    public void members(GroupId group, Membership membership) {}
+
+    /** Kills the process. */
+    @Override
+    public void close() {
+        starts++;
+        node = null;
+        client = null;
+        receiver = null;
+        if (disk instanceof SimDisk simulated) {
+            simulated.crash(Survival.NOTHING);
+        } else {
+            files.forEach(file -> CarelessRun.unchecked(() -> {
+                file.close();
+                return file;
+            }));
+        }
+        files.clear();
+    }
+}

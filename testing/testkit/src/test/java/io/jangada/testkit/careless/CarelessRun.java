@@ -1,0 +1,282 @@
+package io.jangada.testkit.careless;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.RaftNode;
+import io.jangada.core.config.Limits;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.LocalNode;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.testkit.sim.Scheduler;
+import io.jangada.testkit.sim.SimRandom;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Three members with a careless state machine, faults, and an operator who follows the advice in errors. */
+final class CarelessRun {
+    private static final Pattern SETTING = Pattern.compile("-Djangada.skipEntries=([\\w,-]+)");
+
+    final Scheduler clock = new Scheduler();
+    final CarelessChecks checks = new CarelessChecks();
+    final List<CarelessNode> nodes = new ArrayList<>();
+    final Set<String> events = new TreeSet<>();
+    final SimRandom random;
+    final Path folder;
+    final boolean sessions;
+    final int kind;
+    final SnapshotPolicy policy;
+    final Limits limits;
+    private final Set<Mistake> mistakes = EnumSet.noneOf(Mistake.class);
+    private final List<String> trace = new ArrayList<>();
+    private final Map<NodeId, String> lastErrors = new HashMap<>();
+    private final long maxDelayNanos;
+    private long lastId = 3;
+    private int commands;
+    private int poisons;
+
+    CarelessRun(long seed, Path folder) {
+        this.folder = folder;
+        random = new SimRandom(seed);
+        sessions = random.chance(0.5);
+        kind = random.pick(List.of(0, 1, 2));
+        policy = new SnapshotPolicy(random.pick(List.of(4, 15, 1_000)), 1 << 20);
+        limits = random.chance(0.3) ? Limits.DEFAULT.withMaxAppendBytes(200) : Limits.DEFAULT;
+        maxDelayNanos = random.pick(List.of(500_000L, 10_000_000L));
+        Set<Mistake> frequent =
+                Set.of(Mistake.POISON, Mistake.PARTIAL_FIX, Mistake.MEMBER_CLOCK_AHEAD, Mistake.RESTORED_FILE_CHANGED);
+        Stream.of(Mistake.values())
+                .filter(each -> random.chance(frequent.contains(each) ? 0.5 : 0.2))
+                .forEach(mistakes::add);
+    }
+
+    static <T> T unchecked(Callable<T> call) {
+        try {
+            return call.call();
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    boolean has(Mistake mistake) {
+        return mistakes.contains(mistake);
+    }
+
+    /** Returns whether the mistake happens this time. */
+    boolean makes(Mistake mistake) {
+        boolean makes = has(mistake) && random.chance(0.4);
+        if (makes) {
+            events.add(mistake.name());
+        }
+        return makes;
+    }
+
+    boolean usesFiles() {
+        return has(Mistake.SYMBOLIC_LINK) || has(Mistake.FILE_REWRITTEN) || has(Mistake.LIVE_FILE_IN_FOLDER);
+    }
+
+    long delay() {
+        return random.between(50_000, maxDelayNanos);
+    }
+
+    void trace(String text) {
+        trace.add(clock.now() / 1_000_000 + " ms: " + text);
+    }
+
+    /** Returns the violated property with the trace, or "". */
+    String run() {
+        Membership first = Membership.ofVoters(NodeId.of(1), NodeId.of(2), NodeId.of(3));
+        first.voters().forEach(id -> nodes.add(new CarelessNode(this, id, first)));
+        try {
+            nodes.forEach(CarelessNode::restart);
+            requireService();
+            for (int step = 0; step < 150 && checks.violation.isEmpty(); step++) {
+                CarelessNode chosen = random.pick(nodes);
+                while (random.chance(0.3)) {
+                    chosen.propose(nextCommand());
+                }
+                if (random.chance(0.1)) {
+                    disturb(chosen);
+                }
+                random.pick(nodes).read();
+                pass(100);
+            }
+            heal();
+            requireService();
+            nodes.forEach(CarelessNode::close);
+            requireService();
+            if (!checks.skipped.isEmpty()) {
+                events.add("skipped " + checks.skipped.size());
+            }
+            return checks.violation.isEmpty()
+                    ? ""
+                    : checks.violation + "\n" + mistakes + " " + kind + "\n" + String.join("\n", trace);
+        } finally {
+            nodes.forEach(CarelessNode::close);
+        }
+    }
+
+    private String nextCommand() {
+        commands++;
+        if (poisons < 2 && random.chance(poisons == 0 ? 0.1 : 0.5) && makes(Mistake.POISON)) {
+            poisons++;
+            return "poison" + commands;
+        } else if (makes(Mistake.INVALID_COMMAND)) {
+            return "invalid" + commands;
+        }
+        return (makes(Mistake.NULL_RESULT) ? "null" : sessions && makes(Mistake.CODEC_THROWS) ? "odd" : "ok")
+                + commands;
+    }
+
+    private void disturb(CarelessNode chosen) {
+        if (random.chance(0.3)) {
+            nodes.forEach(each -> each.isolated = each == chosen && !each.isolated);
+            trace(chosen.id + " isolated: " + chosen.isolated);
+            return;
+        }
+        CarelessNode next = random.chance(0.2) ? replace(chosen) : chosen;
+        next.close();
+        if (next == nodes.get(0) && poisons > 0 && makes(Mistake.PARTIAL_FIX)) {
+            next.fixed = true;
+            next.skipEntries = "";
+        }
+        next.sessions = sessions || makes(Mistake.SESSIONS_ADDED_LATER);
+    }
+
+    /** If one member has corrected code, all get it. Otherwise the setting is the only way out. */
+    private void heal() {
+        trace("healed");
+        for (CarelessNode each : nodes) {
+            each.isolated = false;
+            if (events.contains("PARTIAL_FIX")) {
+                each.close();
+                each.fixed = true;
+                each.skipEntries = "";
+            }
+        }
+    }
+
+    private boolean isComplete() {
+        Set<NodeId> ids = nodes.stream().map(each -> each.id).collect(Collectors.toSet());
+        return nodes.stream()
+                .filter(each -> each.node != null)
+                .map(each -> requireNonNull(each.node).status().raft())
+                .anyMatch(status -> status.commitIndex() >= status.membership().index()
+                        && !status.currentMembership().isJoint()
+                        && ids.equals(Set.copyOf(status.currentMembership().voters())));
+    }
+
+    /** Erases a member if the others are a quorum without it. */
+    private CarelessNode replace(CarelessNode old) {
+        if (!isComplete() && (old.id.value() != lastId || lastId == 3)) {
+            return old;
+        }
+        old.close();
+        CarelessNode next = new CarelessNode(this, NodeId.of(++lastId), Membership.NONE);
+        next.fixed = old.fixed;
+        next.skipEntries = old.skipEntries;
+        nodes.set(nodes.indexOf(old), next);
+        trace(next.id + " replaces " + old.id);
+        return next;
+    }
+
+    void followAdvice(CarelessNode stopped, String error) {
+        trace(stopped.id + " stops: " + error.replaceAll("(?<=.{190}).*", ""));
+        Matcher setting = SETTING.matcher(error);
+        String previous = stopped.skipEntries;
+        stopped.skipEntries = setting.find() ? setting.group(1) : previous;
+        if (error.contains("Run the previous program without sessions") && stopped.sessions != sessions) {
+            events.add(stopped.node == null ? "sessions refused at the start" : "sessions refused later");
+            stopped.sessions = false;
+        } else if (error.contains("the group has skipped") && events.contains("PARTIAL_FIX")) {
+            events.add("stopped after applying");
+            stopped.store = new CarelessMachine.Store();
+            if (error.equals(lastErrors.put(stopped.id, error)) && previous.equals(stopped.skipEntries)) {
+                replace(stopped);
+            }
+        } else {
+            checks.require(
+                    !checks.committedPoison.isEmpty() && !stopped.fixed && !previous.equals(stopped.skipEntries),
+                    "NoNeedlessStop",
+                    error);
+        }
+        stopped.close();
+    }
+
+    private void pass(long millis) {
+        boolean[] over = {false};
+        clock.after(millis * 1_000_000, () -> over[0] = true);
+        while (!over[0]) {
+            clock.runNext();
+        }
+        for (CarelessNode each : List.copyOf(nodes)) {
+            LocalNode<?> node = each.node;
+            if (!each.error().isEmpty()) {
+                followAdvice(each, each.error());
+            } else if (node == null && random.chance(0.4)) {
+                each.restart();
+            } else if (node != null && node.status().raft().leads()) {
+                changeMembers(node);
+            }
+        }
+    }
+
+    private void changeMembers(RaftNode<?> leader) {
+        Membership members = leader.status().raft().currentMembership();
+        List<NodeId> wanted = nodes.stream().map(each -> each.id).toList();
+        Stream.<MembershipStep>concat(
+                        members.members().stream()
+                                .filter(id -> !wanted.contains(id))
+                                .map(MembershipStep.Remove::new),
+                        wanted.stream()
+                                .filter(id -> !members.isVoter(id))
+                                .map(id -> members.isMember(id)
+                                        ? new MembershipStep.Promote(id)
+                                        : new MembershipStep.AddLearner(id, MemberInfo.UNKNOWN)))
+                .findFirst()
+                .ifPresent(step -> leader.changeMembership(MembershipChange.of(step), Duration.ofSeconds(2)));
+    }
+
+    /** Requires that each member executes a command, and that all then have the same state. */
+    private void requireService() {
+        for (int attempt = 0; attempt < 1_000 && checks.violation.isEmpty(); attempt++) {
+            List<String> sent = new ArrayList<>();
+            for (CarelessNode each : nodes) {
+                sent.add("ok" + ++commands);
+                each.propose("ok" + commands);
+            }
+            pass(300);
+            List<CompletableFuture<List<String>>> reads =
+                    nodes.stream().map(CarelessNode::read).toList();
+            pass(200);
+            if (checks.acknowledged.containsAll(sent)
+                    && reads.stream().allMatch(read -> read.isDone() && !read.isCompletedExceptionally())
+                    && reads.stream().map(CompletableFuture::join).distinct().count() == 1) {
+                return;
+            }
+        }
+        checks.require(
+                false,
+                "Progress",
+                nodes.stream()
+                        .map(each ->
+                                each.node == null ? "down" : each.node.status().toString())
+                        .toList());
+    }
+}
