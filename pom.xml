@@ -72,6 +72,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <caffeine.version>3.3.1</caffeine.version>
     <pcollections.version>5.0.0</pcollections.version>
+    <sqlite.version>3.53.4.0</sqlite.version>
     <nullaway.version>0.12.15</nullaway.version>
     <protobuf.version>3.25.9</protobuf.version>
     <palantir-format.version>2.80.0</palantir-format.version>

@@ -38,6 +38,13 @@
       <artifactId>jangada-admin</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- Optional, so that jangada-verify, which checks these classes, does not get a second SLF4J provider. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

@@ -44,6 +44,7 @@ final class ExampleGroup implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx128m",
+                "-Djava.io.tmpdir=" + folder,
                 "-XX:+UseSerialGC",
                 "@" + Path.of("../config/short-runs.options").toAbsolutePath(),
                 "-cp",
@@ -85,6 +86,11 @@ final class ExampleGroup implements AutoCloseable {
     /** Kills a node without warning. */
     void kill(int id) {
         nodes.get(id - 1).process().destroyForcibly().onExit().join();
+    }
+
+    /** Returns the data folder of a node whose program uses this prefix. */
+    Path folderOf(String prefix, int id) {
+        return folder.resolve(prefix + addresses.get(id - 1).replace(':', '-'));
     }
 
     /** Starts a killed node with its previous data. */
