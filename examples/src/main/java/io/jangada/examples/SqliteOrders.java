@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.Jangada;
 import io.jangada.MemberList;
+import io.jangada.SnapshotFolder;
 import io.jangada.api.RaftNode;
-import io.jangada.api.SnapshotFolder;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;

@@ -14,7 +14,7 @@ import java.util.List;
  * <ul>
  *   <li>A <em>stream</em>, which {@link #writeTo} writes. This is simple and right for small states.
  *   <li><em>Files</em>, which {@link #files} returns. This is for large states on disk: the node sends a follower only
- *       the files that it lacks. {@link SnapshotFolder} creates them from a folder.
+ *       the files that it lacks. {@code io.jangada.SnapshotFolder} creates them from a folder.
  * </ul>
  *
  * <p>The node calls these methods on one thread at a time, while the state machine applies further commands on another.

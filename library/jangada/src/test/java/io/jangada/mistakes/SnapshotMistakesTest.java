@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
 import io.jangada.LogLines;
+import io.jangada.SnapshotFolder;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
-import io.jangada.api.SnapshotFolder;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import java.io.IOException;
@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
@@ -66,6 +68,22 @@ class SnapshotMistakesTest {
         assertThat(node.propose(bytes("c")).join()).isEqualTo("ac");
         nodes.close();
         assertThat(nodes.folder.resolve("n1")).isDirectoryNotContaining(Files::isDirectory);
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void aLinkedFolderIsCopiedAndACircularLinkFails() throws IOException {
+        Path live = Files.writeString(nodes.folder.resolve("live"), "old");
+        try (StateSnapshot state =
+                SnapshotFolder.write(folder -> Files.createSymbolicLink(folder.resolve("link"), nodes.folder))) {
+            assertThat(live).exists();
+            Files.writeString(live, "new");
+            SnapshotFolder.read(state.files(), folder -> assertThat(folder.resolve("link/live"))
+                    .hasContent("old"));
+        }
+        assertThatThrownBy(
+                        () -> SnapshotFolder.write(folder -> Files.createSymbolicLink(folder.resolve("link"), folder)))
+                .hasMessageContaining("circular link");
     }
 
     @Test

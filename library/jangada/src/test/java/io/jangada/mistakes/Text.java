@@ -4,8 +4,8 @@ import static io.jangada.mistakes.Nodes.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.SnapshotFolder;
 import io.jangada.api.RaftNode;
-import io.jangada.api.SnapshotFolder;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;

@@ -2,13 +2,11 @@ package io.jangada.api.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.jangada.api.SnapshotFolder;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A folder as the files of a snapshot ({@code docs/internals/formats/snapshot.md}). */
 public final class FolderState implements StateSnapshot {
@@ -26,17 +23,24 @@ public final class FolderState implements StateSnapshot {
     private final List<StateFile> files = new ArrayList<>();
     private final List<FileStamp> stamps = new ArrayList<>();
 
+    /** Code of the user. */
+    public interface Action {
+        void run(Path folder) throws Exception;
+    }
+
     private FolderState(Path work) {
         this.work = work;
     }
 
-    /** See {@link SnapshotFolder#write}. */
-    public static StateSnapshot write(SnapshotFolder.Action action) throws IOException {
+    /** See {@code SnapshotFolder.write}. */
+    public static StateSnapshot write(Action action) throws IOException {
         FolderState state = new FolderState(SnapshotCalls.current().newFolder());
         try {
             Path folder = PrivateFiles.createFolder(state.work.resolve("state"));
             run("write", action, folder);
-            state.takeOver(folder);
+            StringBuilder index = new StringBuilder();
+            state.takeOver(folder, "", index);
+            state.files.add(StateFile.of(INDEX, index.toString().getBytes(UTF_8)));
             FolderTree.deleteIfPossible(folder);
             return state;
         } catch (Throwable e) {
@@ -45,36 +49,31 @@ public final class FolderState implements StateSnapshot {
         }
     }
 
-    private void takeOver(Path folder) throws IOException {
-        StringBuilder index = new StringBuilder();
-        try (Stream<Path> tree = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
-            for (Path each : tree.skip(1).sorted().toList()) {
-                String path = folder.relativize(each)
-                        .toString()
-                        .replace(folder.getFileSystem().getSeparator(), "/");
-                if (Files.isDirectory(each)) {
-                    path += "/";
-                } else if (Files.isRegularFile(each)) {
-                    // The next command could write to a file that has another name.
-                    boolean own = each.toRealPath().startsWith(work) && PrivateFiles.links(each) == 1;
-                    Path target = work.resolve(nameOf(path));
-                    PrivateFiles.linkOrCopy(
-                            StateFile.at(each),
-                            target,
-                            own || SnapshotCalls.current().shares());
-                    files.add(StateFile.at(target));
-                    stamps.add(FileStamp.of(target));
-                } else {
-                    throw new IOException("Cannot store " + each + ": it is a broken link or a special file. Omit it");
-                }
-                index.append(path).append('\0');
+    private void takeOver(Path folder, String prefix, StringBuilder index) throws IOException {
+        for (Path each : FolderTree.list(folder)) {
+            String path = prefix + each.getFileName() + (Files.isDirectory(each) ? "/" : "");
+            index.append(path).append('\0');
+            if (path.endsWith("/") && !folder.toRealPath().startsWith(each.toRealPath())) {
+                takeOver(each, path, index);
+            } else if (Files.isRegularFile(each)) {
+                // The next command could write to a file that has another name.
+                boolean own = each.toRealPath().startsWith(work) && PrivateFiles.links(each) == 1;
+                Path target = work.resolve(nameOf(path));
+                PrivateFiles.linkOrCopy(
+                        StateFile.at(each),
+                        target,
+                        own || SnapshotCalls.current().shares());
+                files.add(StateFile.at(target));
+                stamps.add(FileStamp.of(target));
+            } else {
+                throw new IOException(
+                        "Cannot store " + each + ": it is a special file, or a broken or circular link." + " Omit it");
             }
         }
-        files.add(StateFile.of(INDEX, index.toString().getBytes(UTF_8)));
     }
 
-    /** See {@link SnapshotFolder#read}. */
-    public static void read(List<StateFile> files, SnapshotFolder.Action action) throws IOException {
+    /** See {@code SnapshotFolder.read}. */
+    public static void read(List<StateFile> files, Action action) throws IOException {
         Map<String, StateFile> byName = files.stream().collect(Collectors.toMap(StateFile::name, file -> file));
         Path folder = SnapshotCalls.current().newFolder();
         try (InputStream index = find(byName, INDEX).open()) {
@@ -107,7 +106,7 @@ public final class FolderState implements StateSnapshot {
         return UUID.nameUUIDFromBytes(path.getBytes(UTF_8)).toString();
     }
 
-    private static void run(String method, SnapshotFolder.Action action, Path folder) throws IOException {
+    private static void run(String method, Action action, Path folder) throws IOException {
         try {
             action.run(folder);
         } catch (Exception e) {

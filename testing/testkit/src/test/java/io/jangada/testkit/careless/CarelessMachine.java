@@ -2,8 +2,8 @@ package io.jangada.testkit.careless;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.SnapshotFolder;
 import io.jangada.api.BatchingStateMachine;
-import io.jangada.api.SnapshotFolder;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;

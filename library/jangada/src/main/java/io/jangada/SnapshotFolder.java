@@ -1,5 +1,8 @@
-package io.jangada.api;
+package io.jangada;
 
+import io.jangada.api.StateFile;
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.FolderState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,7 +42,7 @@ public final class SnapshotFolder {
      */
     public static StateSnapshot write(Action action) {
         try {
-            return FolderState.write(action);
+            return FolderState.write(action::run);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
@@ -52,6 +55,6 @@ public final class SnapshotFolder {
      * @throws IOException if the action or the disk fails, or if the files are another kind of snapshot
      */
     public static void read(List<StateFile> files, Action action) throws IOException {
-        FolderState.read(files, action);
+        FolderState.read(files, action::run);
     }
 }
