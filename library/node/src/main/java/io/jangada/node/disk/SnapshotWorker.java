@@ -108,10 +108,12 @@ public final class SnapshotWorker extends SignalledWorker {
                 SnapshotMeta taken;
                 try (StateSnapshot state = current.state()) {
                     taken = store.take(current.index(), current.term(), current.membership(), state);
+                    // Even if close() fails, because the store may have deleted the snapshot that the core knows.
+                    inbox.event(new Event.SnapshotTaken(taken, current.largeBefore()));
+                    reported = taken;
                 }
                 LOG.info(inGroup("took a snapshot at index {} of {} bytes"), taken.index(), taken.sizeBytes());
-                inbox.event(new Event.SnapshotTaken(taken, current.largeBefore()));
-                reported = taken;
+
                 long nanos = System.nanoTime() - startNanos;
                 observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
                 meters.each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));

@@ -96,7 +96,9 @@ final class CarelessRun {
     }
 
     void trace(String text) {
-        trace.add(clock.now() / 1_000_000 + " ms: " + text);
+        if (trace.size() < 80) {
+            trace.add(clock.now() / 1_000_000 + " ms: " + text);
+        }
     }
 
     /** Returns the violated property with the trace, or "". */
@@ -117,9 +119,9 @@ final class CarelessRun {
                 random.pick(nodes).read();
                 pass(100);
             }
-            heal();
+            nodes.forEach(each -> each.isolated = false);
             requireService();
-            nodes.forEach(CarelessNode::close);
+            deploy();
             requireService();
             if (!checks.skipped.isEmpty()) {
                 events.add("skipped " + checks.skipped.size());
@@ -150,7 +152,9 @@ final class CarelessRun {
             trace(chosen.id + " isolated: " + chosen.isolated);
             return;
         }
-        CarelessNode next = random.chance(0.2) ? replace(chosen) : chosen;
+        // The member with corrected code can need a replacement, and a group survives the loss of only one.
+        boolean dispensable = chosen == nodes.get(0) || !has(Mistake.PARTIAL_FIX) || !has(Mistake.POISON);
+        CarelessNode next = random.chance(0.2) && dispensable ? replace(chosen) : chosen;
         next.close();
         if (next == nodes.get(0) && poisons > 0 && makes(Mistake.PARTIAL_FIX)) {
             next.fixed = true;
@@ -159,13 +163,11 @@ final class CarelessRun {
         next.sessions = sessions || makes(Mistake.SESSIONS_ADDED_LATER);
     }
 
-    /** If one member has corrected code, all get it. Otherwise the setting is the only way out. */
-    private void heal() {
-        trace("healed");
+    /** Restarts all members. If one has corrected code, all get it. Otherwise the setting is the only way out. */
+    private void deploy() {
         for (CarelessNode each : nodes) {
-            each.isolated = false;
+            each.close();
             if (events.contains("PARTIAL_FIX")) {
-                each.close();
                 each.fixed = true;
                 each.skipEntries = "";
             }
@@ -256,6 +258,10 @@ final class CarelessRun {
     /** Requires that each member executes a command, and that all then have the same state. */
     private void requireService() {
         for (int attempt = 0; attempt < 1_000 && checks.violation.isEmpty(); attempt++) {
+            if (attempt == 40 && events.contains("PARTIAL_FIX")) {
+                // The others wait because one member has applied the command. Their warning advises this.
+                deploy();
+            }
             List<String> sent = new ArrayList<>();
             for (CarelessNode each : nodes) {
                 sent.add("ok" + ++commands);
