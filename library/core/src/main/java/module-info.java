@@ -7,7 +7,11 @@ module io.jangada.core {
     exports io.jangada.core;
     exports io.jangada.core.config;
     exports io.jangada.core.membership to
-            io.jangada.node;
+            io.jangada.admin,
+            io.jangada.backup,
+            io.jangada.node,
+            io.jangada.storage,
+            io.jangada.transport;
     exports io.jangada.core.message;
     exports io.jangada.core.model;
     exports io.jangada.core.quorum to

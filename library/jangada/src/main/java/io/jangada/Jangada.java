@@ -103,7 +103,7 @@ public final class Jangada<R extends @Nullable Object> {
      * </ul>
      *
      * <p>{@link #start} waits until the name of this instance resolves. {@link io.jangada.api.NodeStatus#ready} is true
-     * when it votes.
+     * when it votes and has the state.
      */
     public Jangada<R> members(MemberList list) {
         requireNoHost("members");
@@ -118,7 +118,8 @@ public final class Jangada<R extends @Nullable Object> {
 
     /**
      * Sets whether the addresses in the settings replace those that the group has stored, because members have moved
-     * with their data folders. The default is false: the folder could be a copy whose original still runs.
+     * with their data folders. The default is false: the folder could be a copy whose original still runs. With either
+     * value, a node stays silent if its original answers.
      */
     public Jangada<R> membersMoved(boolean value) {
         settings.moved = value;

@@ -8,7 +8,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.LocalNode;
 import io.jangada.node.bootstrap.InstanceSettings;
-import io.jangada.node.bootstrap.SurveySetup;
+import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.file.FileNames;
@@ -55,12 +55,13 @@ final class ListedStart {
         settings.name(id, address);
         settings.membership = Membership.NONE;
         endpoint.identify(id, address);
-        endpoint.awaitsName = true;
+        endpoint.listed = list.listed;
     }
 
-    /** Returns the ports with a transport that also has the settings for the questions to other instances. */
-    static LocalNode.Ports withSurvey(
-            LocalNode.Ports ports, NodeSettings settings, @Nullable Path initialState, Site site) throws IOException {
+    /** Returns the settings and the files for the life cycle of a node. */
+    static InstanceSetup setupOf(
+            LocalNode.Ports ports, NodeSettings settings, @Nullable Path initialState, @Nullable Disk folder, Site site)
+            throws IOException {
         Map<NodeId, String> peers = new HashMap<>(settings.addresses);
         peers.replaceAll((node, address) -> PeerSettings.normalized(address));
         MemberList list = settings.list;
@@ -79,8 +80,7 @@ final class ListedStart {
         if (backup != null) {
             checkUnused(backup, ports);
         }
-        SurveySetup setup = new SurveySetup(
-                ports.transport(),
+        return new InstanceSetup(
                 shown,
                 site instanceof HostSite,
                 peers,
@@ -89,8 +89,8 @@ final class ListedStart {
                 backup == null
                         ? null
                         : members -> CompletableFuture.supplyAsync(
-                                () -> store(backup, members, ports.snapshots()), site::runInBackground));
-        return new LocalNode.Ports(ports.storage(), ports.snapshots(), setup, ports.clock());
+                                () -> store(backup, members, ports.snapshots()), site::runInBackground),
+                folder == null ? null : new MarkFiles(folder));
     }
 
     /** Only a new group reads the backup. So a second attempt with another file must not seem to succeed. */

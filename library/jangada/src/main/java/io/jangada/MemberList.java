@@ -3,7 +3,9 @@ package io.jangada;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.transport.address.AddressText;
+import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -85,7 +87,8 @@ public final class MemberList {
      * Returns the address of this instance, if it is listed or removed. Without {@link #self}, blocks while a name that
      * does not resolve could be that of this machine.
      *
-     * @throws IOException if the thread is interrupted, or if several addresses belong to this machine
+     * @throws IOException if the thread is interrupted, if several addresses belong to this machine, or if its name
+     *     leads to several instances
      */
     public Optional<String> findSelf() throws IOException {
         List<String> all = Stream.concat(listed.stream(), removed.stream()).toList();
@@ -105,10 +108,22 @@ public final class MemberList {
 
     private static String checked(String address) {
         String text = PeerSettings.normalized(address.strip());
-        if (AddressText.parse(text) == null || text.matches("(0\\.0\\.0\\.0|\\[[0:]+]):.*|.*[,;].*|.{262,}")) {
+        InetSocketAddress parsed = AddressText.parse(text);
+        if (parsed == null || !canExist(parsed) || text.matches("(0\\.0\\.0\\.0|\\[[0:]+]):.*|.*[,;].*|.{262,}")) {
             throw new IllegalArgumentException("Other instances cannot connect to \"" + address
                     + "\". Write one host and port in each address, as in 10.0.0.1:7000");
         }
         return text;
+    }
+
+    /** The start would wait without a limit for a name such as {@code n1=10.0.0.1} or an unexpanded variable. */
+    private static boolean canExist(InetSocketAddress address) {
+        String host = address.getHostString();
+        if (SocketPath.of(address) != null) {
+            return true;
+        }
+        return host.matches("[0-9.]+|.*:.*")
+                ? AddressText.isLiteral(host)
+                : host.length() < 255 && host.matches("([\\w-]++\\.?)++");
     }
 }

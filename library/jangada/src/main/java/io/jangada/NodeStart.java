@@ -8,6 +8,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Membership;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
+import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.transport.TcpTransport;
@@ -55,8 +56,9 @@ final class NodeStart {
             NodeConfig config = settings.nodeConfig(owner, initial, connection.incarnation());
             LocalNode.Ports ports =
                     new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock());
-            ports = ListedStart.withSurvey(site.portsOf(config, ports), settings, stores.initialState, site);
-            LocalNode<R> node = LocalNode.assemble(config, ports, stateMachine, site.newSeed());
+            ports = site.portsOf(config, ports);
+            InstanceSetup setup = ListedStart.setupOf(ports, settings, stores.initialState, opened.folder(), site);
+            LocalNode<R> node = LocalNode.assemble(config, ports, stateMachine, site.newSeed(), setup);
             onFailure.add(node::close);
             node.skipEntries(settings.skippedEntries);
             if (initial.voters().size() == 1

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -37,26 +38,80 @@ final class OwnAddress {
                     unknown.add(address);
                 }
             }
+            if (own.isEmpty()) {
+                // After a restart, the name of this machine can still lead to its previous IP address.
+                addresses.stream()
+                        .filter(address -> !unknown.contains(address) && hasOwnHostName(address))
+                        .forEach(unknown::add);
+            }
             unknown.retainAll(awaited);
             if (own.size() > 1) {
                 throw new IOException("Cannot choose the address of this instance: " + own
                         + " all belong to this machine. Name one with MemberList.self, or jangada-group.self");
             } else if (!own.isEmpty() || unknown.isEmpty()) {
+                for (String address : own) {
+                    requireOneInstance(address);
+                }
                 return own.stream().findAny();
             } else if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("The wait for the names of " + unknown + " was interrupted");
             } else if (attempt % ATTEMPTS_PER_LINE == 0) {
                 LOG.warn(
                         "this instance waits until the names of {} resolve, because it may have such an address. Check"
-                                + " their spelling",
+                                + " their spelling, or set MemberList.self",
                         unknown);
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 
-    static void awaitName(String address) throws IOException {
-        Optional<String> unused = find(List.of(address), Set.of(address));
+    private static boolean hasOwnHostName(String address) {
+        try {
+            return isName(address)
+                    && address.split("[.:]", 2)[0].equalsIgnoreCase(
+                            InetAddress.getLocalHost().getHostName().split("\\.", 2)[0]);
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether the host is a name whose records can change. */
+    static boolean isName(String address) {
+        InetSocketAddress parsed = PeerSettings.parse(address);
+        return SocketPath.of(parsed) == null
+                && !AddressText.isLiteral(parsed.getHostString())
+                && !parsed.getHostString().equalsIgnoreCase("localhost");
+    }
+
+    /** Returns an empty list for an unknown name. */
+    static List<InetAddress> recordsOf(String address) {
+        InetSocketAddress parsed = PeerSettings.parse(address);
+        try {
+            return SocketPath.of(parsed) != null
+                    ? List.of()
+                    : List.of(InetAddress.getAllByName(parsed.getHostString()));
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
+    }
+
+    /** Each instance of a shared name would take itself for the member, and an only member bootstraps a group. */
+    static void requireOneInstance(String address) throws IOException {
+        List<InetAddress> records = isName(address) ? recordsOf(address) : List.of();
+        for (InetAddress one : records) {
+            for (InetAddress other : records) {
+                // Records of both IP versions, or of several interfaces of this machine, are one instance.
+                if (!one.equals(other)
+                        && one.getClass() == other.getClass()
+                        && NetworkInterface.getByInetAddress(other) == null
+                        && one.isLoopbackAddress() == other.isLoopbackAddress()
+                        && !one.equals(InetAddress.getLoopbackAddress())) {
+                    throw new IOException(
+                            "Cannot use " + address + " for a member: the name leads to several instances, " + records
+                                    + ". List one name or IP address for each member, as a StatefulSet has");
+                }
+            }
+        }
     }
 
     private static boolean isLocal(InetSocketAddress address) throws IOException {

@@ -15,6 +15,7 @@ import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -42,8 +43,9 @@ final class PeerSettings {
     private TransportFactory factory = this::openTcp;
     private boolean custom;
 
-    /** True if the start waits until the name of this node resolves. */
-    boolean awaitsName;
+    /** The list of members, if there is one. The start then waits until the name of this node leads to it. */
+    @Nullable
+    Collection<String> listed;
 
     void identify(NodeId id, String ownAddress) {
         self = checked(id);
@@ -101,11 +103,18 @@ final class PeerSettings {
     }
 
     private Transport openTcp(TransportConfig config) throws IOException {
-        if (awaitsName) {
-            OwnAddress.awaitName(address);
-        }
-        TcpTransport transport = TcpTransport.start(config, tls);
+        NamedListener named = new NamedListener(
+                address,
+                listed != null
+                        ? listed
+                        : config.peers().values().stream().map(AddressText::of).toList());
+        TcpTransport transport = listed != null && OwnAddress.isName(address)
+                ? named.await(() -> TcpTransport.start(config, tls), listen == null)
+                : TcpTransport.start(config, tls);
         try {
+            if (listen == null && alsoListen.isEmpty() && OwnAddress.isName(address)) {
+                named.warnIfOnlyLocal(transport.localAddress());
+            }
             for (String further : alsoListen) {
                 transport.alsoListen(parse(further));
             }

@@ -51,6 +51,7 @@ public final class RaftHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
 
     private final HostParts parts;
+    private final HostReadiness readiness;
     private final Resources opened;
     private final @Nullable StateMachineFactory<?> factory;
     private final BiConsumer<GroupId, Jangada<?>> factorySettings;
@@ -72,6 +73,7 @@ public final class RaftHost implements AutoCloseable {
         this.factory = factory;
         this.factorySettings = factorySettings;
         this.parts = parts;
+        this.readiness = new HostReadiness(parts);
         this.opened = opened;
     }
 
@@ -321,6 +323,15 @@ public final class RaftHost implements AutoCloseable {
             running = List.copyOf(nodes.values());
         }
         return HostCensus.of(parts, running);
+    }
+
+    /**
+     * Returns the groups from before the start of this host that are not {@linkplain NodeStatus#ready ready} yet, or
+     * have failed before that. Poll it until it is empty before you stop the next host; it then stays empty. If other
+     * groups are ready, one without a leader counts only for 60 election timeouts.
+     */
+    public List<GroupId> unreadyGroups() {
+        return readiness.unready(this);
     }
 
     /** Returns the node of a group, or empty if it is not started or is closed. */

@@ -65,6 +65,7 @@ class GroupNamesTest {
             "BulkLink",
             "GuardedExecutor",
             "OwnAddress",
+            "NamedListener",
             "PeerSurvey",
             "IncomingConnection",
             "IncomingConnections",

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -34,6 +35,7 @@ final class DialingTransport implements Transport {
     private final class Link {
         final NodeId peer;
         String address;
+        String dialed = "";
 
         @Nullable
         DialingTransport target;
@@ -67,7 +69,7 @@ final class DialingTransport implements Transport {
         }
 
         private void greet(DialingTransport other, MessageReceiver own) {
-            if (!other.self.equals(peer)) {
+            if (!other.self.equals(peer) || other.machine.cluster != machine.cluster) {
                 if (other.members.identity() != 0) {
                     own.peerRefused(peer);
                 }
@@ -77,6 +79,7 @@ final class DialingTransport implements Transport {
                 other.linkTo(self, machine.address());
                 announcedIdentity = other.members.identity();
                 target = other;
+                dialed = address;
                 if (works()) {
                     own.peerKnowsGroup(peer, announcedIdentity != 0);
                     own.peerConnected(peer, other.incarnation, Set.of(PeerFeature.values()));
@@ -88,10 +91,14 @@ final class DialingTransport implements Transport {
 
         boolean works() {
             return target != null
-                    && target == world.reach(machine, address)
+                    && target.receiver != null
+                    && target.machine.isolated == machine.isolated
+                    && address.equals(dialed)
                     && knows(target)
                     && target.knows(DialingTransport.this)
-                    && (announcedIdentity == 0 || members.identity() == 0 || announcedIdentity == members.identity());
+                    && (announcedIdentity == 0
+                            || members.identity() == 0
+                            || Succession.areRelated(announcedIdentity, members.identity()));
         }
     }
 
@@ -141,6 +148,7 @@ final class DialingTransport implements Transport {
         world.clock.at(link.lastArrivalNanos, () -> {
             if (link.connections == connection && link.works() && target.receiver != null) {
                 target.linkTo(self, machine.address());
+                target.machine.senders.add(machine);
                 target.receiver.receive(message);
             }
         });

@@ -6,6 +6,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -40,12 +41,57 @@ final class OperatedHistory {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
+    /** The versions of the application. */
+    enum Release {
+        WITHOUT_DIGEST,
+        GOOD,
+        NEW_DIGEST_FORMAT,
+        /** Equal states have another digest in each process. */
+        UNORDERED_DIGEST,
+        /** Cannot read the commands and snapshots of the others. */
+        TOO_OLD,
+        /** Gets a wrong state from each command and snapshot. */
+        WRONG
+    }
+
     /** A state machine whose state is its latest command. Initial states are negative. */
     final class Replica implements StateMachine<Long> {
+        private final Release release;
+        private final long process;
         long latest;
+
+        /** Snapshots pass this on. */
+        boolean wrong;
+
+        Replica(Release release, long process) {
+            this.release = release;
+            this.process = process;
+        }
+
+        private void load() {
+            if (release == Release.TOO_OLD) {
+                throw new IllegalArgumentException("unknown format");
+            }
+            wrong |= release == Release.WRONG;
+        }
+
+        @Override
+        public Optional<StateSnapshot> stateForDigest() {
+            return switch (release) {
+                case WITHOUT_DIGEST -> Optional.empty();
+                case UNORDERED_DIGEST -> Optional.of(StateSnapshot.of(bytesOf(process)));
+                default -> snapshot();
+            };
+        }
+
+        @Override
+        public int digestFormat() {
+            return release == Release.NEW_DIGEST_FORMAT ? 1 : 0;
+        }
 
         @Override
         public Long apply(long index, long term, byte[] bytes) {
+            load();
             long command = ByteBuffer.wrap(bytes).getLong();
             Long parent = parents.putIfAbsent(command, latest);
             if (parent != null && parent != latest) {
@@ -58,12 +104,14 @@ final class OperatedHistory {
 
         @Override
         public Optional<StateSnapshot> snapshot() {
-            return Optional.of(StateSnapshot.of(bytesOf(latest)));
+            return Optional.of(StateSnapshot.of(Arrays.copyOf(bytesOf(latest), Long.BYTES + (wrong ? 1 : 0))));
         }
 
         @Override
         public void restore(long index, long term, InputStream state) throws IOException {
             latest = new DataInputStream(state).readLong();
+            wrong = state.read() >= 0;
+            load();
         }
     }
 }

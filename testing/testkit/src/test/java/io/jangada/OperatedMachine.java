@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.NodeStatus;
@@ -22,6 +23,7 @@ import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.disk.Survival;
 import io.jangada.transport.AddressReader;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -29,9 +31,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A simulated machine that starts its node with the production builder. */
 final class OperatedMachine implements Site {
+    final int environment;
     final int number;
+    int id;
+    long cluster = 1;
     private final OperatedWorld world;
-    private SimDisk disk = new SimDisk("disk");
+    SimDisk disk = new SimDisk("disk");
     private PeerSettings endpoint = new PeerSettings();
     private int starts;
 
@@ -54,11 +59,24 @@ final class OperatedMachine implements Site {
 
     boolean wasErased;
     boolean isolated;
+    boolean mayFail;
+    OperatedHistory.Release release = OperatedHistory.Release.WITHOUT_DIGEST;
 
-    OperatedMachine(OperatedWorld world, int number) {
+    /** The time for which the state machine is blocked after a start, as by a large restore. */
+    long restoreNanos;
+
+    /** The time for each snapshot and digest. */
+    long digestNanos;
+
+    /** The machines whose Raft messages have arrived here. */
+    final Set<OperatedMachine> senders = new HashSet<>();
+
+    OperatedMachine(OperatedWorld world, int environment, int number) {
+        this.environment = environment;
+        this.id = number;
         this.world = world;
         this.number = number;
-        this.state = world.history.new Replica();
+        this.state = world.history.new Replica(release, 0);
     }
 
     String address() {
@@ -90,14 +108,18 @@ final class OperatedMachine implements Site {
                 && (data.lastIndex() > data.snapshotIndex() || data.membership().index() > 0);
     }
 
+    LogOptions logOptions() {
+        return new LogOptions(16 << 10, 4 << 10, 0, world.random::next, Runnable::run, 0);
+    }
+
     void restart() {
         kill();
         NodeSettings ofNode = new NodeSettings();
         StoreSettings stores = new StoreSettings();
         stores.disk = owner -> disk;
-        stores.logOptions = new LogOptions(16 << 10, 4 << 10, 0, world.random::next, Runnable::run, 0);
+        stores.logOptions = logOptions();
         stores.snapshotOptions = new SnapshotOptions(2, 4 << 10);
-        state = world.history.new Replica();
+        state = world.history.new Replica(release, ++world.commands);
         Jangada<Long> builder = new Jangada<>(state, ofNode, stores, null, null)
                 .timing(Timing.ofMillis(150, 500, 1_000))
                 .snapshots(world.snapshots)
@@ -105,7 +127,8 @@ final class OperatedMachine implements Site {
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(2));
         settings.accept(builder);
         endpoint = new PeerSettings();
-        endpoint.identify(NodeId.of(number), address());
+        endpoint.cluster = new ClusterId(cluster);
+        endpoint.identify(NodeId.of(id), address());
         named = new TreeSet<>(ofNode.addresses.values());
         try {
             if (ofNode.list != null) {
@@ -194,8 +217,11 @@ final class OperatedMachine implements Site {
                 event -> world.traceMembers(this, started.status().raft()));
         for (Worker worker : started.workers()) {
             Turns turns = new Turns(worker);
-            worker.onWork(() -> turns.plan(world.now() + world.delay() / 4));
-            turns.plan(world.now());
+            int position = started.workers().indexOf(worker);
+            long firstNanos = world.now() + (position == 2 ? restoreNanos : 0);
+            long costNanos = position == 4 ? digestNanos : 0;
+            worker.onWork(() -> turns.plan(Math.max(firstNanos, world.now() + costNanos + world.delay() / 4)));
+            turns.plan(firstNanos);
         }
     }
 
@@ -223,6 +249,6 @@ final class OperatedMachine implements Site {
 
     @Override
     public String toString() {
-        return "m" + number;
+        return (environment == 0 ? "m" : "staging-m") + number;
     }
 }

@@ -31,6 +31,10 @@ final class OperatedWorld {
     final SimRandom random;
     final OperatedHistory history = new OperatedHistory(this::mixed);
     final List<OperatedMachine> machines = new ArrayList<>();
+
+    /** The name service: the machine to which each host number leads, for each environment. */
+    private final OperatedMachine[][] records = new OperatedMachine[2][4 * MACHINES];
+
     SnapshotPolicy snapshots;
     Limits limits;
 
@@ -55,7 +59,7 @@ final class OperatedWorld {
     /** The latest acknowledged command; 0 if there is none. */
     long acknowledged;
 
-    private long commands;
+    long commands;
     private @Nullable SafetyViolation violation;
 
     OperatedWorld(long seed) {
@@ -64,7 +68,7 @@ final class OperatedWorld {
         snapshots = random.chance(0.3) ? new SnapshotPolicy(12, 1 << 20) : SnapshotPolicy.DEFAULT;
         limits = seed % 3 == 0 ? SMALL_APPENDS : Limits.DEFAULT;
         for (int number = 1; number <= MACHINES; number++) {
-            machines.add(new OperatedMachine(this, number));
+            machines.add(newMachine(0, number));
         }
     }
 
@@ -86,8 +90,22 @@ final class OperatedWorld {
 
     @Nullable
     DialingTransport reach(OperatedMachine from, String address) {
-        OperatedMachine to = machines.get(address.charAt(1) - '1');
-        return from.isolated == to.isolated && address.charAt(6) - '0' == port % 10 ? to.transport : null;
+        int colon = address.indexOf(':');
+        OperatedMachine to = records[from.environment][Integer.parseInt(address, 1, colon, 10)];
+        boolean listens = to != null && Integer.parseInt(address, colon + 1, address.length(), 10) == port;
+        return listens && from.isolated == to.isolated ? to.transport : null;
+    }
+
+    /** Creates a machine, and moves its name to it. Open connections to the previous machine stay. */
+    OperatedMachine newMachine(int environment, int number) {
+        OperatedMachine machine = new OperatedMachine(this, environment, number);
+        resolve(machine, machine);
+        return machine;
+    }
+
+    /** Lets the name of a machine lead to another one, as a stale record does after its IP address is reused. */
+    void resolve(OperatedMachine name, OperatedMachine target) {
+        records[name.environment][name.number] = target;
     }
 
     boolean isPartitioned() {
@@ -155,15 +173,17 @@ final class OperatedWorld {
         return results;
     }
 
-    /** A node may stop only because of a split brain, or because its group knows another data folder. */
+    /** A correct node may stop only because of a second group, or because its group knows another data folder. */
     void checkFailure(OperatedMachine machine) {
         Throwable failure = machine.node == null ? null : machine.status().failure();
         String text = String.valueOf(failure);
         if (text.contains("split brain")) {
             events.add("split brain stopped");
+        } else if (text.contains("has recovered the group") && events.contains("recovery")) {
+            events.add("predecessor yielded");
         } else if (text.contains("history differs")) {
             mixed(machine + ": " + text);
-        } else if (failure != null && !text.contains("another incarnation") && !mayMix) {
+        } else if (failure != null && !text.contains("another incarnation") && !mayMix && !machine.mayFail) {
             throw new AssertionError(machine + " has failed", failure);
         }
     }
@@ -173,7 +193,7 @@ final class OperatedWorld {
     }
 
     /** Throws later, because a node would catch the exception. */
-    private void report(boolean holds, String property, String what) {
+    void report(boolean holds, String property, String what) {
         if (!holds && violation == null) {
             violation = new SafetyViolation(property, what);
         }
@@ -215,6 +235,7 @@ final class OperatedWorld {
             text.append("\n" + machine + " " + status.health() + " "
                     + status.raft().role() + " " + describe(status.raft()));
             text.append(status.waitingFor() == null ? "" : "; waits for " + status.waitingFor());
+            text.append(status.failure() == null ? "" : "; " + status.failure());
         });
         return text.toString();
     }

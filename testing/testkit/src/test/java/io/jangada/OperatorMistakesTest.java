@@ -157,4 +157,61 @@ class OperatorMistakesTest {
         start(list(1, 2, 3), 2, 3);
         assertReady(1, 2, 3);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFirstMemberCatchesUpAfterAllOthersWereReplaced(boolean compacted) {
+        world.snapshots = SnapshotPolicy.DEFAULT;
+        start(ids(1, 2, 3), 1, 2);
+        start((builder, self) -> builder.self(self, world.address(self)).join(), 4, 5);
+        machine(3).settings = builder -> ids(1, 2, 3).accept(builder, 3);
+        machine(3).restart();
+        // The node stores the first entries, but the leader never learns that.
+        while (machine(3).status().raft().persistedIndex() == 0) {
+            world.clock.runNext();
+        }
+        machine(3).isolated = true;
+        for (int id : new int[] {4, 5}) {
+            change(2, new MembershipStep.AddVoter(NodeId.of(id), MemberInfo.at(world.address(id))));
+        }
+        change(4, new MembershipStep.Remove(NodeId.of(1)), new MembershipStep.Remove(NodeId.of(2)));
+        machine(1).kill();
+        machine(2).kill();
+        if (compacted) {
+            world.await(30_000, () -> false);
+            List.of(4, 5).forEach(id -> requireNonNull(machine(id).node).takeSnapshot());
+            pass();
+        }
+        assertThat(machine(4).members().identity()).isZero();
+        machine(3).isolated = false;
+        assertReady(3, 4, 5);
+    }
+
+    @Test
+    void aRemovedMemberReturnsWithItsFolderIfItsListGrowsAgain() {
+        start(list(1, 2, 3, 4), 1, 2, 3, 4);
+        start(list(1, 2, 3).removing(List.of(world.address(4))), 4);
+        start(list(1, 2, 3), 1, 2, 3);
+        start(list(1, 2, 3, 4), 4);
+        assertReady(4);
+    }
+
+    @Test
+    void threeVotersBecomeOneInOneStep() {
+        start(list(1, 2, 3), 1, 2, 3);
+        start(list(1).removing(list(2, 3).addresses()), 3);
+        assertThat(machine(1).members().voters()).hasSize(1);
+    }
+
+    @Test
+    void aCopyWithTheAddressOfItsOriginalIsSilent() {
+        start(list(1, 2, 3), 1, 2, 3);
+        OperatedMachine copy = new OperatedMachine(world, 0, 3);
+        copy.settings = machine(3).settings;
+        copy.disk = machine(3).disk.copy();
+        copy.restart();
+        pass();
+        assertThat(copy.status().waitingFor()).contains("is a copy");
+        assertReady(1, 2, 3);
+    }
 }

@@ -41,7 +41,9 @@ public class OperatorSimulationTest {
 
     private static String failureOf(long seed, OperatedWorld world) {
         try {
-            if (seed % 2 == 0) {
+            if (seed % 4 >= 2) {
+                new OperatorOfPods(world).run();
+            } else if (seed % 4 == 0) {
                 new OperatorWithIds(world, BACKUPS).run();
             } else {
                 new OperatorWithList(world, BACKUPS).run();
@@ -72,7 +74,7 @@ public class OperatorSimulationTest {
 
     @Test
     void theFirstSeeds() {
-        assertThat(run(1, Seeds.count(200), 1)).isEmpty();
+        assertThat(run(1, Seeds.count(400), 1)).isEmpty();
         if (Seeds.isSample()) {
             return;
         }
@@ -84,8 +86,17 @@ public class OperatorSimulationTest {
                         "recovery",
                         "new addresses",
                         "second history",
+                        "surge",
+                        "wrong release",
+                        "rollback",
+                        "stale record",
+                        "copies",
+                        "recovery without a restart",
+                        "predecessor yielded",
+                        "outvoted replica restarts",
+                        "wrong state copied",
                         "split brain stopped");
-        assertThat(events.get("within the limits")).isGreaterThan(Seeds.count(100));
+        assertThat(events.get("within the limits")).isGreaterThan(Seeds.count(200));
     }
 
     @Test

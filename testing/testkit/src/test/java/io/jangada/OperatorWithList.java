@@ -38,7 +38,7 @@ final class OperatorWithList {
     private int size;
     private int largest;
     private boolean moved;
-    private String recovery = "0-0";
+    private String recovery = "";
 
     OperatorWithList(OperatedWorld world, List<Path> backups) {
         this.world = world;
@@ -115,11 +115,11 @@ final class OperatorWithList {
     private void deploy(OperatedMachine machine, List<OperatedMachine> list) {
         MemberList members = MemberList.of(addresses(list))
                 .removing(addresses(world.machines.subList(size, largest)))
-                .self(machine.address())
-                .recovering(recovery);
+                .self(machine.address());
+        String code = recovery;
         boolean hasMoved = moved;
         machine.settings = builder -> {
-            builder.members(members).membersMoved(hasMoved);
+            builder.members(code.isEmpty() ? members : members.recovering(code)).membersMoved(hasMoved);
             if (backup != null) {
                 builder.initialState(backup);
             }
@@ -193,12 +193,12 @@ final class OperatorWithList {
             if (text.contains("restart it")) {
                 machine.restart();
                 return;
-            } else if (text.contains("move their data folders away")
+            } else if ((text.contains("move their data folders away") || text.contains("Move it away"))
                     && machine.status().raft().lastIndex() > 0) {
                 world.require(world.mayFork, "Healing", machine + " reports a second group");
                 machine.erase();
                 return;
-            } else if (code.find() && text.contains("restart " + machine.address())) {
+            } else if (code.find() && text.contains("let " + machine.address())) {
                 world.require(
                         world.mayFork || (!careful && hasLostQuorum(machine.members())),
                         "Healing",

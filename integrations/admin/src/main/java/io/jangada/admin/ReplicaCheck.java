@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.admin.HostReport.Replica;
 import io.jangada.api.GroupId;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
@@ -70,10 +71,14 @@ final class ReplicaCheck {
     }
 
     static Optional<AdminException> unrelated(GroupId group, Collection<Replica> replicas) {
-        long identities = replicas.stream()
+        List<Long> known = replicas.stream()
                 .map(each -> each.members().membership().identity())
                 .filter(identity -> identity != 0)
                 .distinct()
+                .toList();
+        // A new replica of a recovered group replays the entries with the previous identity.
+        long identities = known.stream()
+                .filter(identity -> known.stream().noneMatch(later -> Succession.follows(later, identity)))
                 .count();
         return identities <= 1
                 ? Optional.empty()

@@ -93,7 +93,8 @@ final class GroupService {
                 raft.term(),
                 serves ? raft.leader() : NodeId.NONE,
                 addressesOf(raft.currentMembership()),
-                raft.currentMembership().identity());
+                // The stopped predecessor of a recovered group must not outnumber it.
+                status.failure() == null ? raft.currentMembership().identity() : 0);
         synchronized (this) {
             if (status.health() == NodeStatus.Health.CLOSED) {
                 closed = true;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param removed whether the node was removed from its group. It then rejects all requests
  * @param rejectedBy a peer whose existing group does not know this node with its empty data folder, or
  *     {@link NodeId#NONE}. The node then rejects all requests, and does not found a second group
- * @param waitingFor the reason why a node with a list of members does not vote yet, and what to do; otherwise null
+ * @param waitingFor the reason why the node is not {@link #ready} yet, and what to do; otherwise null
  * @param divergence the suspects of earlier comparisons, until they are equal again, rebuilt or removed; otherwise null
  */
 public record NodeStatus(
@@ -75,13 +75,14 @@ public record NodeStatus(
     }
 
     /**
-     * Returns whether this node votes, is no suspect, and has a leader and an intact log. Only then may a deployment
-     * stop the next member.
+     * Returns whether a deployment may stop the next member. This node then votes, and has a leader and an intact log.
+     * Since its start, it has applied the entries that the leader had committed, and has passed a comparison of the
+     * states if one is possible. Later lag does not end the readiness.
      */
     public boolean ready() {
         return health == Health.RUNNING
                 && waitingFor == null
-                && !isSuspect(raft.self())
+                && !(divergence != null && divergence.decided() && isSuspect(raft.self()))
                 && raft.damage().isNone()
                 && !raft.leader().isNone()
                 && raft.currentMembership().isVoter(raft.self());

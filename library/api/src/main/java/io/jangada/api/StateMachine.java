@@ -105,6 +105,13 @@ public interface StateMachine<R extends @Nullable Object> {
     default void membershipApplied(long index, long term, Membership membership) {}
 
     /**
+     * Called before {@link #membershipApplied} if an operator has recovered the group from a lost quorum with this
+     * entry. Acknowledged commands can be missing, so end all leases here. All nodes make this call between the same
+     * commands.
+     */
+    default void groupRecovered(long index, long term) {}
+
+    /**
      * Returns the time of the earliest timer in the state, in milliseconds since 1970, or {@link Timers#NEVER}. When
      * the clock of the leader reaches it, the leader writes its time to the log, for {@link #timeReached}.
      *

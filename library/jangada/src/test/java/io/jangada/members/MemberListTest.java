@@ -220,7 +220,21 @@ class MemberListTest {
         assertThat(MemberList.of(List.of("192.0.2.1:7000")).findSelf()).isEmpty();
         assertThatThrownBy(() -> list(2).findSelf()).hasMessageContaining("MemberList.self");
         assertThatThrownBy(() -> start(list(1), 1)).hasMessageContaining("not in the list");
-        for (String bad : List.of("a", "a:0", "0.0.0.0:1", "[::]:1", "a:1,b:2", "http://a:1", "B:1")) {
+        for (String bad : List.of(
+                "a",
+                "a:0",
+                "0.0.0.0:1",
+                "[::]:1",
+                "a:1,b:2",
+                "http://a:1",
+                "n1=a:1",
+                "1@a:1",
+                "a:1:2",
+                "${A}:1",
+                "*:1",
+                "a..b:1",
+                "10.0.0.256:1",
+                "B:1")) {
             assertThatThrownBy(() -> MemberList.of(List.of("b:1", bad))).hasMessageContaining(bad);
         }
         assertThatThrownBy(

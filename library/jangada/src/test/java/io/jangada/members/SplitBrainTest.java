@@ -1,6 +1,7 @@
 package io.jangada.members;
 
 import static io.jangada.members.MemberListTest.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.Jangada;
@@ -16,8 +17,10 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.FreePorts;
+import io.jangada.storage.NodeFolder;
 import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,6 +28,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,8 @@ class SplitBrainTest {
     private final List<String> addresses = FreePorts.addresses(6);
     private final Deque<AutoCloseable> running = new ArrayDeque<>();
     private boolean hosted;
+    private String prefix = "n";
+    private @Nullable RaftHost lastHost;
 
     SplitBrainTest(@TempDir Path folder) {
         this.folder = folder;
@@ -58,7 +64,7 @@ class SplitBrainTest {
     }
 
     private Jangada<String> builder(int id, int size, int shift) throws IOException {
-        Path directory = folder.resolve("n" + id);
+        Path directory = folder.resolve(prefix + id);
         String address = addresses.get(shift + id - 1);
         Jangada<String> builder = Jangada.builder(new Lines()).self(id, address).directory(directory);
         if (hosted) {
@@ -67,6 +73,7 @@ class SplitBrainTest {
                     .directory(directory)
                     .start();
             running.add(host);
+            lastHost = host;
             builder = host.group(new GroupId(7), new Lines());
         }
         for (int peer = 1; peer <= size; peer++) {
@@ -175,5 +182,71 @@ class SplitBrainTest {
         await(first, status -> status.raft().currentMembership().info().values().stream()
                 .allMatch(info -> addresses.indexOf(info.address()) >= 3));
         assertThat(write(first)).isEqualTo("2");
+    }
+
+    private List<RaftNode<String>> startThree() throws Exception {
+        List<RaftNode<String>> nodes = List.of(start(builder(1, 3)), start(builder(2, 3)), start(builder(3, 3)));
+        for (RaftNode<String> node : nodes) {
+            await(node, status -> status.raft().currentMembership().identity() != 0);
+        }
+        write(nodes.get(0));
+        return nodes;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLostMajorityYieldsToTheRecoveredGroupWhichThenGrows(boolean onHosts) throws Exception {
+        hosted = onHosts;
+        startThree();
+        stopAll();
+        NodeFolder.at(folder.resolve(onHosts ? "n1/groups/7" : "n1")).keepOnly(List.of(NodeId.of(1)));
+        RaftNode<String> survivor = start(builder(1, 1));
+        assertThat(write(survivor)).isEqualTo("2");
+        for (RaftNode<String> lost : List.of(start(builder(2, 3)), start(builder(3, 3)))) {
+            assertThat(await(lost, status -> status.failure() != null).failure())
+                    .hasMessageContaining("has recovered the group");
+        }
+        RaftNode<String> added = start(builder(4, 0).join());
+        MembershipStep add = new MembershipStep.AddVoter(NodeId.of(4), MemberInfo.at(addresses.get(3)));
+        survivor.changeMembership(MembershipChange.of(add), Duration.ofMinutes(1))
+                .get();
+        assertThat(write(added)).isEqualTo("3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyAtAnotherAddressRejectsRequestsWhileItsOriginalRuns(boolean onHosts) throws Exception {
+        hosted = onHosts;
+        startThree();
+        stopAll();
+        try (var files = Files.walk(folder.resolve("n3"))) {
+            for (Path file : files.toList()) {
+                Files.copy(
+                        file,
+                        folder.resolve("copy3").resolve(folder.resolve("n3").relativize(file)));
+            }
+        }
+        List<RaftNode<String>> originals = startThree();
+        prefix = "copy";
+        RaftNode<String> copy = start(builder(3, 3, 3).membersMoved(true));
+        await(copy, status -> String.valueOf(status.waitingFor()).contains("is a copy"));
+        assertThat(copy.propose(new byte[1]))
+                .failsWithin(Duration.ofMinutes(1))
+                .withThrowableThat()
+                .withMessageContaining("is a copy");
+        assertThat(write(originals.get(2))).isEqualTo("3");
+    }
+
+    @Test
+    void aRestartedHostIsReadyWhenItsGroupsAre() throws Exception {
+        hosted = true;
+        startThree();
+        stopAll();
+        RaftNode<String> first = start(builder(1, 3));
+        RaftHost host = requireNonNull(lastHost);
+        assertThat(host.unreadyGroups()).containsExactly(new GroupId(7));
+        start(builder(2, 3));
+        await(first, NodeStatus::ready);
+        assertThat(host.unreadyGroups()).isEmpty();
     }
 }

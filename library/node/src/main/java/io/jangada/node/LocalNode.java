@@ -13,7 +13,6 @@ import io.jangada.api.ResultAt;
 import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
-import io.jangada.api.Witness;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Clock;
@@ -21,7 +20,6 @@ import io.jangada.api.spi.CommandIntake;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
-import io.jangada.core.Raft;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
@@ -30,46 +28,26 @@ import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.apply.EntrySkips;
-import io.jangada.node.apply.SnapshotTrigger;
-import io.jangada.node.apply.StartState;
-import io.jangada.node.apply.StateRestorer;
-import io.jangada.node.apply.Stores;
-import io.jangada.node.bootstrap.SurveySetup;
-import io.jangada.node.compare.ComparisonBudget;
-import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.node.compare.ReplicaChecks;
-import io.jangada.node.disk.BackgroundWorker;
-import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.NoSnapshots;
-import io.jangada.node.disk.SnapshotWorker;
-import io.jangada.node.host.GroupTransport;
 import io.jangada.node.loop.CurrentConfig;
-import io.jangada.node.loop.EffectExecutor;
 import io.jangada.node.loop.InboxReceiver;
 import io.jangada.node.loop.InboxWriter;
 import io.jangada.node.loop.LeaderExit;
-import io.jangada.node.loop.LoopMeter;
-import io.jangada.node.loop.LoopReports;
-import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.loop.NodeLifecycle;
 import io.jangada.node.loop.NodeLoop;
-import io.jangada.node.loop.NodeParts;
 import io.jangada.node.loop.StateReplacement;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
-import io.jangada.node.observe.RecentDelays;
-import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
-import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
 import io.jangada.node.thread.CallbackExecutor;
-import io.jangada.node.thread.UserCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -114,62 +92,21 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final ReplicaChecks checks;
     private final CallbackExecutor callbacks;
 
-    private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
-        NodeConfig initial = given.withRaft(given.raft().withFreesSpace(UserCalls.freesSpace(stateMachine)));
-        SurveySetup setup = ports.transport() instanceof SurveySetup ofBuilder ? ofBuilder : null;
-        Transport transport = setup == null ? ports.transport() : setup.transport();
-        GroupTransport host = transport instanceof GroupTransport shared ? shared : null;
-        this.clock = ports.clock();
-        this.callbacks = new CallbackExecutor(host == null ? null : initial.group());
-        this.inbox = new Inbox<>(initial.inboxCapacity(), host == null ? null : host.memory());
-        this.config = new CurrentConfig(initial, host != null, next -> inbox.report(new Inbox.Reconfigured(next)));
-        this.observers = new Observers(callbacks);
-        this.meters = new Meters(clock, callbacks.group());
-
-        Stores stores = new Stores(ports.storage(), ports.snapshots(), clock);
-        LogPosition applied = StateRestorer.trustedPosition(stateMachine, stores);
-        StartState start = StartState.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied)
-                .committedTo(ports.storage().recoveredCommitIndex());
-        Raft raft = stateMachine instanceof Witness
-                ? Raft.startWitness(initial.raft(), start.recovered(), seed, clock.nanoTime())
-                : Raft.start(initial.raft(), start.recovered(), seed, clock.nanoTime());
-        // If the log is damaged, the commit index is less than the state machine has applied.
-        MembershipAt membership = start.membershipAtStart(initial.raft())
-                .orElseGet(() -> raft.membershipAt(raft.status().commitIndex()));
-
-        LocalDigests digests = new LocalDigests(stateMachine, inbox::wake, clock);
-        ComparisonBudget budget = host == null ? new ComparisonBudget() : host.budget();
-        var shared = new ReplicaChecks.Parts(inbox, ports.snapshots(), observers, callbacks, budget, clock);
-        this.checks = new ReplicaChecks(raft, config::current, digests, shared, seed);
-        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
-        SnapshotTrigger trigger =
-                new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
-        Journal journal = new Journal(ports.storage(), inbox, meters, clock);
-        EntrySkips skips = new EntrySkips(initial.group(), ports.storage(), checks.skips);
-        this.applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters, skips);
-        BackgroundWorker background =
-                new BackgroundWorker(ports.storage(), ports.snapshots(), inbox, observers, meters);
-        background.onSnapshotUnreadable(this::takeSnapshot);
-
-        OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);
-        EffectExecutor<R> executor =
-                new EffectExecutor<>(initial, raft, transport, journal, applier, background, requests, meters, checks);
-        LoopReports reports = new LoopReports(initial, observers, meters);
-        LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, transport, meters);
-        LoopTimers timers = host == null
-                ? new LoopTimers(raft, new RecentDelays(), journal)
-                : host.timersFor(raft, inbox, journal, applier, reports, meter);
-        this.loop = new NodeLoop<>(
-                initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock, setup);
-
-        AppendListeners listeners = new AppendListeners(callbacks);
-        NodeParts<R> parts = new NodeParts<>(
-                initial.raft().self(), loop, journal, applier, background, snapshots, callbacks, listeners, clock);
-        this.lifecycle = new NodeLifecycle<>(parts);
-        this.writer = new InboxWriter<>(config, inbox, parts, lifecycle);
-        this.exit = new LeaderExit(this, clock);
-        executor.connectToMembers();
-    }
+private LocalNode(NodeWiring<R> parts) {
+this.config = parts.config;
+this.clock = parts.clock;
+this.inbox = parts.inbox;
+this.observers = parts.observers;
+this.meters = parts.meters;
+this.applier = parts.applier;
+this.loop = parts.loop;
+this.lifecycle = parts.lifecycle;
+this.writer = parts.writer;
+this.checks = parts.checks;
+this.callbacks = parts.callbacks;
+this.exit = new LeaderExit(this, clock);
+parts.background.onSnapshotUnreadable(this::takeSnapshot);
+}
 
     /**
      * Creates a node from the state that its storage has recovered, and registers it with the transport. The node does
@@ -177,11 +114,16 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
      *
      * @param seed the seed for random timeouts; must differ between nodes and between runs
      */
+    public static <R extends @Nullable Object> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
+        return assemble(config, ports, stateMachine, seed, null);
+    }
+
+    /** Creates a node for the builder {@code Jangada}. This method is not part of the API. */
+    @SuppressWarnings("exports")
     public static <R extends @Nullable Object> LocalNode<R> assemble(
-            NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
-        LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
-        ports.transport()
-                .register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop.survey, node.checks));
+            NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed, @Nullable InstanceSetup setup) {
+        LocalNode<R> node = new LocalNode<>(new NodeWiring<>(config, ports, stateMachine, seed, setup));
+        ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop, node.checks));
         return node;
     }
 

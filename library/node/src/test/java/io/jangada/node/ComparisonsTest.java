@@ -155,6 +155,7 @@ class ComparisonsTest {
         List<StateComparison> events = new ArrayList<>();
         group.nodes.values().forEach(node -> node.observe(StateComparison.class, events::add));
         count(wrong).count++;
+        write(1);
         group.pass(65_000);
         assertThat(events)
                 .hasSize(4)
@@ -185,7 +186,7 @@ class ComparisonsTest {
         write(1);
         assertThat(counts.keySet())
                 .map(id -> status(id.value()))
-                .allMatch(each -> each.health() == Health.RUNNING && !each.ready());
+                .allMatch(each -> each.health() == Health.RUNNING && each.waitingFor() == null);
     }
 
     @Test
@@ -229,14 +230,10 @@ class ComparisonsTest {
         count(1).count = 100;
         leaveThirdBehindASnapshot();
         group.pass(70_000);
-        assertThat(count(3).count).isEqualTo(1);
-        assertThat(requireNonNull(status(2).divergence()).suspects()).isEqualTo(ids(1, 2));
-
-        // The remedy in the manual: stop the wrong member, and restart the right one.
-        group.paused.add(NodeId.of(1));
-        restart(2, 1);
-        group.pass(15_000);
-        assertThat(count(3).count).isEqualTo(31);
+        assertThat(count(3).count).isEqualTo(130);
+        assertThat(compare(2).decided()).isFalse();
+        assertThat(status(2).ready()).isTrue();
+        assertThat(requireNonNull(status(2).divergence()).suspects()).isEqualTo(ids(1, 2, 3));
     }
 
     @Test

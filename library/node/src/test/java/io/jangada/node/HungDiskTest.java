@@ -47,6 +47,7 @@ class HungDiskTest {
 
     @Test
     void theStatusShowsAHangingDiskUntilItWorksAgain() {
+        group.pass(100);
         List<DiskStatus> statuses = new ArrayList<>();
         node.onStatusChange(status -> statuses.add(status.disk()));
         CompletableFuture<String> a = node.propose(Group.bytes("a"));

@@ -95,6 +95,7 @@ class OperationsTest {
 
     @Test
     void listenersAreCalledForANewMembership() {
+        group.pass(100);
         List<NodeStatus> statuses = new ArrayList<>();
         leader.onStatusChange(statuses::add);
         group.settle();

@@ -17,6 +17,7 @@ import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.NodeId;
@@ -316,7 +317,8 @@ class RestoreTest {
         group.connectAll();
         // The other members cancel the restore, and must keep the pieces in their logs.
         group.snapshots.forEach((node, store) -> store.fail = !node.equals(id));
-        group.lost = message -> false;
+        group.lost =
+                message -> message instanceof PreVoteRequest && message.from().equals(id);
         group.pass(10_000);
 
         assertThat(group.machine(id).applied).containsExactly("old");

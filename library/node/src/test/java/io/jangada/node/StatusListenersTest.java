@@ -116,7 +116,7 @@ class StatusListenersTest {
                 assertThat(statuses)
                         .filteredOn(status -> status.raft().leads())
                         .map(NodeStatus::health)
-                        .containsExactly(Health.RUNNING, Health.CLOSED);
+                        .endsWith(Health.RUNNING, Health.CLOSED);
             });
         }
     }

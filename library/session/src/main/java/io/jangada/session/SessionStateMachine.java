@@ -251,6 +251,11 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
     }
 
     @Override
+    public void groupRecovered(long index, long term) {
+        inner.groupRecovered(index, term);
+    }
+
+    @Override
     public long nextTimerMillis() {
         return inner.nextTimerMillis();
     }

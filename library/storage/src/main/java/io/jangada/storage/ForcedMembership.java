@@ -1,6 +1,7 @@
 package io.jangada.storage;
 
 import io.jangada.api.spi.Storage;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
@@ -27,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * good.
  *
  * <p>This is unsafe. Committed entries that did not reach this node are lost. Entries that it has become committed,
- * even if they were not. An old member that starts again forms a second group. So administrators must first compare the
- * results of {@link #describe} for all survivors, choose the one with the highest last term and index, and never start
- * the others again with their folders.
+ * even if they were not. An old member that starts again forms a second group until it reaches this one. So
+ * administrators must first compare the results of {@link #describe} for all survivors, choose the one with the highest
+ * last term and index, and never start the others again with their folders.
  */
 public final class ForcedMembership {
     private ForcedMembership() {}
@@ -91,7 +92,8 @@ public final class ForcedMembership {
     }
 
     /**
-     * Returns a membership in which only these members of another one remain, as voters.
+     * Returns a membership in which only these members of another one remain, as voters. If it omits a member, its
+     * identity names the other one as its predecessor, whose nodes stop when they reach the new group.
      *
      * @throws IllegalArgumentException if one of them is not a member
      */
@@ -104,7 +106,9 @@ public final class ForcedMembership {
             }
             info.put(voter, before.infoOf(voter));
         }
-        return new Membership(voters, List.of(), List.of(), new TreeMap<>(), info, before.identity());
+        long identity =
+                voters.containsAll(before.members()) ? before.identity() : Succession.after(before.identity(), 0);
+        return new Membership(voters, List.of(), List.of(), new TreeMap<>(), info, identity);
     }
 
     /** Appends a membership as {@link #append(Disk, LogOptions, Membership, long)} does. */

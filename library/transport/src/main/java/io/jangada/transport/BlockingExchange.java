@@ -10,10 +10,12 @@ import io.jangada.transport.wire.RefusalReason;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -44,18 +46,24 @@ record BlockingExchange(InetSocketAddress node, int timeoutMillis) {
         if (path != null) {
             return BlockingUnixSocket.open(path, 2 * timeoutMillis);
         }
-        InetSocketAddress resolved = new InetSocketAddress(node.getHostString(), node.getPort());
-        if (resolved.isUnresolved()) {
-            throw new IOException("the host name is unknown");
-        }
-        Socket socket = new Socket(Proxy.NO_PROXY);
+        InetAddress[] records;
         try {
-            socket.connect(resolved, timeoutMillis);
-            socket.setSoTimeout(timeoutMillis);
-            return socket;
-        } catch (IOException e) {
-            socket.close();
-            throw new IOException(TransportContext.describe(e), e);
+            records = InetAddress.getAllByName(node.getHostString());
+        } catch (UnknownHostException e) {
+            throw new IOException("the host name is unknown", e);
+        }
+        for (int i = 0; ; i++) {
+            Socket socket = new Socket(Proxy.NO_PROXY);
+            try {
+                socket.connect(new InetSocketAddress(records[i], node.getPort()), 1 + timeoutMillis / records.length);
+                socket.setSoTimeout(timeoutMillis);
+                return socket;
+            } catch (IOException e) {
+                socket.close();
+                if (i == records.length - 1) {
+                    throw new IOException(TransportContext.describe(e), e);
+                }
+            }
         }
     }
 

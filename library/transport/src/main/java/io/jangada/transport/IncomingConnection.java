@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 final class IncomingConnection extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingConnection.class);
     private static final long PROGRESS_INTERVAL_NANOS = 50_000_000;
+    private static final long ACTIVE_NANOS = 1_000_000_000;
 
     private final TransportContext context;
     private final Peers peers;
@@ -54,6 +55,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
     private String end = "closed by the peer";
     private boolean ended;
     private long progressAtNanos = System.nanoTime();
+    private volatile long activeUntilNanos = progressAtNanos;
     private volatile @Nullable Greeting accepted;
     private volatile @Nullable InetSocketAddress announcedAddress;
     private volatile @Nullable Announcement announcement;
@@ -150,6 +152,9 @@ final class IncomingConnection extends ByteToMessageDecoder {
             refusal = rules.check(greeting);
         }
         if (refusal == null) {
+            refusal = all.refusalOfCopy(greeting, this);
+        }
+        if (refusal == null) {
             if (!peers.admit(greeting.sender(), announcedAddress)) {
                 refusal = rules.tooManyUnknown(greeting);
             }
@@ -219,6 +224,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
         } finally {
             decoded.clear();
             if (messages > 0) {
+                activeUntilNanos = startNanos + ACTIVE_NANOS;
                 peers.messagesReceived(peer, announcedAddress);
             }
             context.counters().receivedMessages.add(messages);
@@ -324,6 +330,16 @@ final class IncomingConnection extends ByteToMessageDecoder {
     String description() {
         InetSocketAddress announced = announcedAddress;
         return announced == null ? host : AddressText.of(announced) + " (connected from " + host + ")";
+    }
+
+    /** Returns whether the peer sends messages, and has reported the address that the group has for it. Thread-safe. */
+    boolean isOfActiveOriginal() {
+        InetSocketAddress announced = announcedAddress;
+        InetSocketAddress known = context.directory().addressOf(peer);
+        return System.nanoTime() - activeUntilNanos < 0
+                && announced != null
+                && known != null
+                && AddressText.same(announced, known);
     }
 
     /** Closes this connection if the memberships exclude its peer. Thread-safe. */

@@ -1,9 +1,11 @@
 package io.jangada.transport;
 
+import io.jangada.core.step.Refusal;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.wire.Greeting;
+import io.jangada.transport.wire.RefusalReason;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
@@ -94,7 +97,13 @@ final class IncomingConnections {
             return address;
         }
         try {
-            return new InetSocketAddress(InetAddress.getByName(address.getHostString()), address.getPort());
+            InetAddress[] records = InetAddress.getAllByName(address.getHostString());
+            for (InetAddress host : records) {
+                if (host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null) {
+                    return new InetSocketAddress(host, address.getPort());
+                }
+            }
+            return new InetSocketAddress(records[0], address.getPort());
         } catch (UnknownHostException e) {
             throw cannotListen(address, "host name '" + address.getHostString() + "' cannot be resolved", e);
         }
@@ -141,6 +150,19 @@ final class IncomingConnections {
 
     void greetingEnded() {
         pendingGreetings.decrementAndGet();
+    }
+
+    /** A copy of a data folder connects before its node knows that it is one. It must not replace its original. */
+    GreetingCheck.@Nullable Refusal refusalOfCopy(Greeting greeting, IncomingConnection newer) {
+        IncomingConnection older = current.get(key(greeting));
+        return older == null
+                        || !older.isOfActiveOriginal()
+                        || older.description().equals(newer.description())
+                ? null
+                : new GreetingCheck.Refusal(
+                        RefusalReason.UNKNOWN_SENDER,
+                        "node " + greeting.sender() + " runs at " + older.description() + ", so " + newer.description()
+                                + " probably has a copy of its data folder; stop the copy");
     }
 
     /** Makes this the current connection of the peer and closes the previous one. */

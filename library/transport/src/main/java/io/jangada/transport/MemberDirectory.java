@@ -2,6 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.SafeText;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -254,7 +255,8 @@ final class MemberDirectory {
     String groupMismatch(NodeId peer, Announcement theirs) {
         for (Map.Entry<GroupId, Long> own : announcement.identities().entrySet()) {
             Long other = theirs.identities().get(own.getKey());
-            if (other != null && !other.equals(own.getValue())) {
+            // After a recovery, the core decides, because a remaining member can still have the previous identity.
+            if (other != null && !Succession.areRelated(other, own.getValue())) {
                 return "node " + peer + " and node " + config.self() + " belong to different groups ("
                         + Long.toHexString(other) + " and " + Long.toHexString(own.getValue())
                         + "), because one of them was started alone or with other peers. Stop the node that should"

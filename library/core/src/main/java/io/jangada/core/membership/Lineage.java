@@ -120,6 +120,26 @@ public record Lineage(Stage stage, MembershipAt latest) {
                 && other.members().infoOf(node).incarnation() == incarnation;
     }
 
+    /** Returns whether the other log is from a recovery of this group that has kept the node with this log. */
+    public boolean continuesIn(NodeId node, long incarnation, Lineage other) {
+        return Succession.follows(other.identity(), identity())
+                && other.members().infoOf(node).incarnation() == incarnation;
+    }
+
+    /**
+     * Returns whether the other log can be of this group after changes that have left no common evidence. Either that
+     * group knows the folder of the node, or this one does not. So the node never leaves a group that has recorded it
+     * for one that has not.
+     */
+    public boolean mayLagBehind(NodeId node, long incarnation, Lineage other) {
+        return stage == Stage.STARTED
+                && other.stage != Stage.SEEDED
+                && latest.index() < other.latest.index()
+                && other.members().isMember(node)
+                && (members().infoOf(node).incarnation() != incarnation
+                        || other.members().infoOf(node).incarnation() == incarnation);
+    }
+
     private long folderOf(NodeId node) {
         long incarnation = members().infoOf(node).incarnation();
         return ReplicaIncarnation.hasReturned(incarnation) ? 0 : incarnation;

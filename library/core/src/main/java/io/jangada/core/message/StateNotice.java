@@ -35,7 +35,9 @@ public record StateNotice(NodeId from, NodeId to, Kind kind, long id, int format
         /** Asks for the clock. */
         CLOCK_QUERY(10),
         /** The clock of the sender is {@code value}, in milliseconds since 1970. */
-        CLOCK(11);
+        CLOCK(11),
+        /** As {@link #DIGEST}, but the state is from a snapshot that no comparison has confirmed. */
+        DIGEST_OF_COPY(12);
 
         private final int code;
 

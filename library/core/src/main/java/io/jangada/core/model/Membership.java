@@ -26,7 +26,7 @@ import java.util.TreeSet;
  *     replaces, or {@link NodeId#NONE}
  * @param info the properties of the members; a missing member has {@link MemberInfo#UNKNOWN}
  * @param identity a random number that distinguishes this group from others with the same configuration. It is the sum
- *     of the incarnations of the first members, and never changes; 0 while the group has none
+ *     of the incarnations of the first members, and only a recovery changes it; 0 while the group has none
  */
 public record Membership(
         List<NodeId> voters,

@@ -95,7 +95,7 @@ final class Context {
         }
         this.forwarded = new ForwardedRequests(hardState.term());
         this.incarnations = new PeerIncarnations();
-        this.histories = new PeerHistories(this);
+        this.histories = new PeerHistories(this, recovered.log().memberships());
         long patienceNanos = 2 * config.timing().electionTimeoutMaxNanos();
         this.disk = new DiskMonitor(writes, new DiskSpace(config.freesSpace(), patienceNanos), patienceNanos, nowNanos);
         this.followerLease = new FollowerLease(config, nowNanos);
@@ -200,6 +200,7 @@ final class Context {
         writes.append(entry);
         if (entry.type() == EntryType.MEMBERSHIP) {
             memberships.append(new MembershipAt(entry.index(), MembershipCodec.decode(entry.payload())));
+            histories.appended(memberships.latest());
             membershipChanged();
         }
     }

@@ -3,19 +3,26 @@ package io.jangada.core.role;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.membership.Lineage;
 import io.jangada.core.membership.Lineage.Relation;
+import io.jangada.core.membership.Succession;
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.HistoryNotice;
+import io.jangada.core.message.HistoryNotice.Stage;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RepairResponse;
+import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +37,14 @@ final class PeerHistories {
     /** A custom transport can report all features for an older peer. Such a peer answers only the other query. */
     private static final int MAX_IGNORED = 5;
 
+    private static final int MAX_EARLY = 256;
+
     private final Context context;
     private final Map<NodeId, Evidence> peers = new HashMap<>();
     private MembershipAt announced;
+
+    /** The memberships up to the first one with an identity. A lagging peer recognizes the group only by these. */
+    private final List<MembershipAt> early = new ArrayList<>();
 
     private static final class Evidence {
         /** The latest notice, until it has proven the same group. */
@@ -53,9 +65,18 @@ final class PeerHistories {
         long nextQuestionNanos;
     }
 
-    PeerHistories(Context context) {
+    PeerHistories(Context context, List<MembershipAt> logged) {
         this.context = context;
         this.announced = context.memberships.latest();
+        logged.forEach(this::appended);
+    }
+
+    void appended(MembershipAt next) {
+        early.removeIf(replaced -> replaced.index() >= next.index());
+        if (early.size() < MAX_EARLY
+                && early.stream().allMatch(each -> each.membership().identity() == 0)) {
+            early.add(next);
+        }
     }
 
     private Lineage own() {
@@ -91,13 +112,15 @@ final class PeerHistories {
             if (context.membership().isMember(node) || of(node).claimed != null) {
                 announce(node);
             }
-        } else if (event instanceof Event.Bootstrap) {
-            peers.values().forEach(peer -> peer.proven = false);
         }
     }
 
     void endStep() {
         if (!announced.equals(context.memberships.latest())) {
+            if (Succession.follows(
+                    context.membership().identity(), announced.membership().identity())) {
+                peers.values().forEach(peer -> peer.proven = false);
+            }
             announced = context.memberships.latest();
             context.others().forEach(this::announce);
         }
@@ -114,8 +137,21 @@ final class PeerHistories {
         context.out().send(new HistoryNotice(context.self(), node, own.stage(), own.latest(), asks));
     }
 
+    /** Shows a member without an identity the membership that it can recognize. */
+    private void remind(NodeId node, Lineage claimed) {
+        if (context.membership().isMember(node)
+                && claimed.stage() == Stage.STARTED
+                && claimed.relationTo(own()) != Relation.SAME) {
+            early.stream()
+                    .filter(each -> claimed.relationTo(new Lineage(Stage.STARTED, each)) == Relation.SAME)
+                    .findFirst()
+                    .ifPresent(each ->
+                            context.out().send(new HistoryNotice(context.self(), node, Stage.STARTED, each, false)));
+        }
+    }
+
     /** Handles a notice, or drops a message that may be from another group. Returns false for all other messages. */
-    boolean receive(Message message) {
+    boolean receive(Message message, NodeId leader) {
         if (message instanceof HistoryNotice notice) {
             Evidence peer = of(notice.from());
             peer.claimed = new Lineage(notice.stage(), notice.latest());
@@ -123,6 +159,7 @@ final class PeerHistories {
             peer.warned &= !isProven(peer);
             if (notice.asks()) {
                 send(notice.from(), false);
+                remind(notice.from(), new Lineage(notice.stage(), notice.latest()));
             }
             return true;
         } else if (message instanceof FoundingReport) {
@@ -137,7 +174,33 @@ final class PeerHistories {
         return (SenderFilter.isFromLeader(message)
                         || message instanceof VoteRequest
                         || message instanceof PreVoteRequest)
-                && !accepts(message.from());
+                && !accepts(message.from())
+                && !passesUnproven(message, leader);
+    }
+
+    /**
+     * A leader that has compacted its early memberships cannot prove its group to a lagging member. That member then
+     * takes only a snapshot that replaces its whole log, so two histories never mix.
+     */
+    private boolean passesUnproven(Message message, NodeId leader) {
+        Lineage claimed = of(message.from()).claimed;
+        if (claimed == null || !mayLagBehind(claimed) || !(leader.isNone() || leader.equals(message.from()))) {
+            return false;
+        } else if (message instanceof AppendRequest append) {
+            if (append.term() == context.term() && append.prevLogIndex() > 0) {
+                context.sendAfterTerm(new AppendResponse(
+                        context.self(), append.from(), context.term(), false, append.prevLogIndex(), 0, 0, true));
+            }
+            return false;
+        }
+        return !(message instanceof SnapshotRequest piece)
+                || piece.snapshot().index() > context.log.lastIndex()
+                || piece.snapshot().term() > context.log.lastTerm();
+    }
+
+    private boolean mayLagBehind(Lineage claimed) {
+        return claimed.latest().index() > context.log.commitIndex()
+                && own().mayLagBehind(context.self(), context.config.options().incarnation(), claimed);
     }
 
     /** Each leader that this node needs has all committed entries, and so the committed identity (§5.4). */
@@ -163,7 +226,8 @@ final class PeerHistories {
         Lineage claimed = peer.claimed;
         if (claimed == null || own.isEmpty()) {
             return own.isEmpty();
-        } else if (own.precedesAddition(context.self(), incarnation, claimed)) {
+        } else if (own.precedesAddition(context.self(), incarnation, claimed)
+                || own.continuesIn(context.self(), incarnation, claimed)) {
             return true;
         } else if (own.relationTo(claimed) == Relation.OTHER) {
             warn(node, peer, claimed);
@@ -189,14 +253,16 @@ final class PeerHistories {
     }
 
     private void warn(NodeId node, Evidence peer, Lineage claimed) {
-        if (!peer.warned) {
+        if (!peer.warned && !mayLagBehind(claimed) && !Succession.follows(own().identity(), claimed.identity())) {
             peer.warned = true;
             context.out()
                     .warn("node " + node + " is ignored: its group "
                             + claimed.members().members()
-                            + " and the group " + context.membership().members() + " of this node were bootstrapped"
-                            + " separately, or from different initial states. Choose the group that continues. Stop the"
-                            + " nodes of the other one, move their data away, and start them without it");
+                            + " and the group " + context.membership().members()
+                            + " of this node share no history. They"
+                            + " were bootstrapped separately, or from different initial states, or this node has left"
+                            + " long ago. Choose the group that continues. Stop the nodes of the other one, move their"
+                            + " data away, and start them without it");
         }
     }
 

@@ -89,7 +89,7 @@ public final class Roles {
         boolean handled = SenderFilter.isForThisNode(context, message)
                 && (removal.receiveFromHost(message)
                         || !context.replicas.accepts(received, onReplaced)
-                        || context.histories.receive(message)
+                        || context.histories.receive(message, leader())
                         || batches.receive(message)
                         || removal.receive(message)
                         || founding.receive(message));

@@ -6,6 +6,7 @@ import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
 import io.jangada.api.Witness;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
@@ -173,6 +174,9 @@ final class MachineCalls<R> {
     private void applyOther(Entry entry) {
         if (entry.type() == EntryType.MEMBERSHIP) {
             Membership membership = MembershipCodec.decode(entry.payload());
+            if (Succession.follows(membership.identity(), restorer.trigger.identityBefore(entry.index()))) {
+                call("StateMachine.groupRecovered", () -> stateMachine.groupRecovered(entry.index(), entry.term()));
+            }
             call(
                     "StateMachine.membershipApplied",
                     entry,

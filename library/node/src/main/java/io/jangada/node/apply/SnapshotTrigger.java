@@ -9,9 +9,12 @@ import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.config.Recovered;
+import io.jangada.core.membership.MembershipLog;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.SnapshotMeta;
@@ -44,6 +47,7 @@ public final class SnapshotTrigger {
 
     private final StateMachine<?> stateMachine;
     private final SnapshotStore store;
+    private final Recovered recovered;
     private final boolean shares;
     private final SnapshotSchedule schedule;
     final OverdueSnapshot overdue;
@@ -77,6 +81,7 @@ public final class SnapshotTrigger {
         this.schedule = new SnapshotSchedule(shares);
         this.overdue = new OverdueSnapshot(store, writer);
         this.membership = startMembership;
+        this.recovered = start.recovered();
         this.index = start.recovered().applied();
         this.term = start.recovered().appliedTerm();
         this.membershipKnownTo = start.intactTo();
@@ -154,6 +159,16 @@ public final class SnapshotTrigger {
         if (entry.index() <= index) {
             updateMembership(entry);
         }
+    }
+
+    /** Returns the identity of the group before an entry that the state machine is about to apply. */
+    long identityBefore(long entryIndex) {
+        MembershipLog atStart = new MembershipLog(
+                MembershipLog.base(recovered.snapshot(), Membership.NONE),
+                recovered.log().memberships());
+        return (membership.index() < entryIndex ? membership : atStart.at(entryIndex - 1))
+                .membership()
+                .identity();
     }
 
     private void updateMembership(Entry entry) {

@@ -50,7 +50,7 @@ public final class StateRestorer {
     private final StateMachine<?> machine;
     private final Stores ports;
     private final UserCalls calls;
-    private final SnapshotTrigger trigger;
+    final SnapshotTrigger trigger;
     private final AtomicReference<@Nullable Trial> requested = new AtomicReference<>();
     private @Nullable LoggedBackup open;
     private boolean tentative;

@@ -2,12 +2,14 @@ package io.jangada.node.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.core.membership.Succession;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,12 @@ public final class BootstrapRules {
     /** The actions of an instance. */
     public enum Action {
         WAIT,
+
+        /** Waits for members that may be lost. The operator can recover the group. */
+        WAIT_FOR_QUORUM,
+
+        /** Waits without Raft messages, because the data folder may be a copy. */
+        WAIT_SILENTLY,
         BOOTSTRAP,
         REQUEST_CHANGE,
         RECOVER,
@@ -53,6 +62,8 @@ public final class BootstrapRules {
     private final InstanceSettings settings;
     private final SortedMap<String, InstanceReport> answers = new TreeMap<>();
     private final SortedMap<String, String> problems = new TreeMap<>();
+    private boolean hasLeft;
+    private String recoveryFile = "";
 
     public BootstrapRules(InstanceReport own) {
         this.own = own;
@@ -78,6 +89,18 @@ public final class BootstrapRules {
         }
     }
 
+    /**
+     * Records that the earlier settings of this instance have removed it, so its current list is not an outdated one.
+     */
+    public void hasLeft() {
+        hasLeft = true;
+    }
+
+    /** Sets the words for the file that makes this instance continue alone. */
+    public void recoversWith(String file) {
+        recoveryFile = file;
+    }
+
     /** Returns the addresses at which the members of this instance's group have answered. */
     public Map<NodeId, String> memberAddresses() {
         return survivorsOf(own)
@@ -92,12 +115,15 @@ public final class BootstrapRules {
     /** Returns the members of a new group: all listed instances, or only this one after a recovery. */
     public Membership firstMembers() {
         SortedMap<NodeId, MemberInfo> voters = new TreeMap<>();
-        long identity = own.lineage().identity() + own.term();
+        long identity = own.term();
         for (String address : own.lineage().isEmpty() ? settings.named() : Set.of(own.address())) {
             InstanceReport member = requireNonNull(answers.get(address));
             voters.put(member.id(), MemberInfo.at(address).withIncarnation(member.incarnation()));
             identity += member.incarnation();
         }
+        identity = own.lineage().isEmpty()
+                ? identity
+                : Succession.after(own.lineage().identity(), identity);
         return new Membership(List.copyOf(voters.keySet()), List.of(), List.of(), new TreeMap<>(), voters, identity);
     }
 
@@ -151,6 +177,8 @@ public final class BootstrapRules {
                 problems.put(address, "it has the list " + other.settings().named());
             } else if (other.settings().initialState() != settings.initialState()) {
                 problems.put(address, "it has another initial state; give all instances the same one, or none");
+            } else if (other.hasRecoveryCode()) {
+                problems.put(address, "it has a recovery code, but no data; omit the code to start an empty group");
             }
         }
         if (!problems.isEmpty()) {
@@ -172,22 +200,22 @@ public final class BootstrapRules {
         answers.values().stream()
                 .filter(other -> !members.isMember(other.id()))
                 .forEach(other -> problems.put(other.address(), "it has no data of a member"));
-        return waitFor("a quorum of " + best.addresses(members::isVoter) + details()
-                + ". Only if their data is lost permanently, restart " + best.address() + " with the recovery code "
-                + best.recoveryCode()
-                + " (MemberList.recovering, or jangada-group.recover). That can lose the latest commands");
+        return new Decision(
+                Action.WAIT_FOR_QUORUM,
+                "a quorum of " + best.addresses(members::isVoter) + details()
+                        + ". Only if their data is lost permanently, let " + best.address() + " continue alone, which"
+                        + " can lose the latest commands. If its data survives a restart, give it the recovery code "
+                        + best.recoveryCode()
+                        + " (MemberList.recovering, or jangada-group.recover). Without a restart, create "
+                        + (best.equals(own) ? recoveryFile : "the file that its log names"),
+                best);
     }
 
     private Decision follow(InstanceReport leader) {
-        if (stepsFor(own, leader).isEmpty()) {
-            return settings.leaves()
-                    ? new Decision(Action.NOTHING, "", own)
-                    : hasMoved(leader)
-                            ? waitForNewAddress(leader)
-                            : waitFor(
-                                    own.leads()
-                                            ? "its first commit"
-                                            : "the state and the vote from the leader " + leader.address());
+        if (hasMoved(own) || hasMoved(leader)) {
+            return waitForNewAddress(hasMoved(own) ? own : leader);
+        } else if (stepsFor(own, leader).isEmpty()) {
+            return settings.leaves() ? new Decision(Action.NOTHING, "", own) : waitFor(nextStepOf(leader));
         } else if (!leader.settings().listed()) {
             return waitFor("the leader " + leader.address() + " to use a list of members, not self and peer");
         }
@@ -200,6 +228,19 @@ public final class BootstrapRules {
                         Action.REQUEST_CHANGE,
                         "the leader " + leader.address() + " to change the members" + details(),
                         leader);
+    }
+
+    private String nextStepOf(InstanceReport leader) {
+        if (own.leads()) {
+            return "its first commit";
+        }
+        return needsPartner(own, leader)
+                ? "a third instance of " + settings.named() + ", because two voters tolerate no loss" + details()
+                : "the state and the vote from the leader " + leader.address();
+    }
+
+    private static boolean needsPartner(InstanceReport asker, InstanceReport leader) {
+        return leader.members().voters().size() == 1 && asker.settings().named().size() > 2;
     }
 
     /** For an election timeout, the leader still counts a voter that has lost its data. */
@@ -230,12 +271,16 @@ public final class BootstrapRules {
         SortedSet<String> voters = leader.addresses(leader.members()::isVoter);
         voters.removeAll(settings.removed());
         // A stranger with one wrong address does not list the other voters. A removed member has its old list.
-        boolean extendsList = own.lineage().isEmpty() && settings.named().containsAll(voters);
+        boolean extendsList =
+                (own.lineage().isEmpty() || hasLeft) && settings.named().containsAll(voters);
         if (!previous.isEmpty()) {
             return null;
         } else if (!extendsList && !leader.settings().named().contains(own.address())) {
             return "the leader " + leader.address() + " to list this address. Its list is "
-                    + leader.settings().named();
+                    + leader.settings().named()
+                    + (own.lineage().isEmpty()
+                            ? ""
+                            : ". To join at once, erase the data folder of this removed member");
         }
         // The settings of an unreachable voter may have removed this address.
         voters.removeAll(answers.keySet());
@@ -245,8 +290,12 @@ public final class BootstrapRules {
                         + ". If they are lost, remove them (MemberList.removing, or jangada-group.remove)";
     }
 
-    /** Returns the steps that give an instance the role of its settings. */
     public static List<MembershipStep> stepsFor(InstanceReport asker, InstanceReport leader) {
+        return stepsFor(asker, leader, node -> true);
+    }
+
+    /** Returns the steps that give an instance the role of its settings. They avoid a group of two voters. */
+    public static List<MembershipStep> stepsFor(InstanceReport asker, InstanceReport leader, Predicate<NodeId> isLive) {
         Membership members = leader.members();
         NodeId id = asker.id();
         MemberInfo info = new MemberInfo(asker.address(), members.infoOf(id).priority(), asker.incarnation());
@@ -263,12 +312,28 @@ public final class BootstrapRules {
         } else if (!asker.settings().leaves()) {
             NodeId voter = leaving.stream().filter(members::isVoter).findFirst().orElse(NodeId.NONE);
             leaving.removeAll(List.of(id, voter));
-            if (!members.promotions().containsKey(id)) {
+            if (voter.isNone() && needsPartner(asker, leader) && !members.isMember(id)) {
+                steps.add(new MembershipStep.AddLearner(id, info));
+            } else if (voter.isNone() && needsPartner(asker, leader)) {
+                members.learners().stream()
+                        .filter(isLive.and(node -> !node.equals(id) && !leaving.contains(node)))
+                        .filter(node -> asker.settings()
+                                .named()
+                                .contains(members.infoOf(node).address()))
+                        .findFirst()
+                        .ifPresent(node -> Collections.addAll(
+                                steps, new MembershipStep.Promote(id), new MembershipStep.Promote(node)));
+            } else if (!members.promotions().containsKey(id)) {
                 steps.add(
                         voter.isNone()
                                 ? new MembershipStep.AddVoter(id, info)
                                 : new MembershipStep.Replace(id, info, voter));
             }
+        } else if (members.voters().size() == 3
+                && members.isVoter(id)
+                && asker.settings().named().size() == 1) {
+            leaving.clear();
+            asker.settings().removed().forEach(address -> leaving.addAll(leader.membersAt(address)));
         }
         leaving.forEach(node -> steps.add(new MembershipStep.Remove(node)));
         return steps;
@@ -281,9 +346,12 @@ public final class BootstrapRules {
     }
 
     private Decision waitForNewAddress(InstanceReport group) {
-        return waitFor("a confirmation of its new address: its data folder belongs to "
-                + group.members().infoOf(own.id()).address()
-                + ". If the member has moved, restart it with membersMoved(true), or jangada-group.moved=true");
+        return new Decision(
+                Action.WAIT_SILENTLY,
+                "a confirmation of its new address: its data folder belongs to "
+                        + group.members().infoOf(own.id()).address()
+                        + ". If the member has moved, restart it with membersMoved(true), or jangada-group.moved=true",
+                own);
     }
 
     private String details() {

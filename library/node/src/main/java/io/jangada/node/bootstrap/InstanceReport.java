@@ -30,6 +30,7 @@ import java.util.zip.CRC32C;
  *
  * @param lineage its membership, in which each address has the form {@code host:port}
  * @param request the membership that its leader should change for this instance; {@link #NO_REQUEST} for none
+ * @param run a random number for each start, which distinguishes copies of one data folder; 0 for release 0.5.0
  */
 public record InstanceReport(
         InstanceSettings settings,
@@ -40,7 +41,9 @@ public record InstanceReport(
         long term,
         long commitIndex,
         long lastIndex,
-        MembershipAt request) {
+        MembershipAt request,
+        long run,
+        boolean hasRecoveryCode) {
     public static final MembershipAt NO_REQUEST = new MembershipAt(0, Membership.NONE);
 
     public String address() {
@@ -92,6 +95,30 @@ public record InstanceReport(
                 .toList();
     }
 
+    /** Returns the addresses that the settings name, but the membership does not. */
+    public SortedSet<String> outsiders() {
+        SortedSet<String> outside = new TreeSet<>(settings.named());
+        outside.removeAll(addresses());
+        outside.remove(address());
+        return outside;
+    }
+
+    /** Returns whether its data folder belongs to a member at another address. */
+    public boolean isDisplaced() {
+        String stored = members().infoOf(id).address();
+        return !lineage.isEmpty() && !stored.isEmpty() && !stored.equals(address());
+    }
+
+    boolean hasFolderOf(InstanceReport other) {
+        return id.equals(other.id) && incarnation == other.incarnation;
+    }
+
+    private boolean lagsBehind(InstanceReport other) {
+        return lineage.precedesAddition(id, incarnation, other.lineage)
+                || lineage.continuesIn(id, incarnation, other.lineage)
+                || lineage.mayLagBehind(id, incarnation, other.lineage);
+    }
+
     boolean isOfOtherGroup(InstanceReport other) {
         Lineage.Relation relation = lineage.relationTo(other.lineage);
         // A leader of the same group would have a folder in common with this membership, or a later one.
@@ -99,9 +126,7 @@ public record InstanceReport(
                 && other.leads()
                 && lineage.hasEvidence()
                 && other.lineage.hasEvidence();
-        return (relation == Lineage.Relation.OTHER || rivals)
-                && !lineage.precedesAddition(id, incarnation, other.lineage)
-                && !other.lineage.precedesAddition(other.id, other.incarnation, lineage);
+        return (relation == Lineage.Relation.OTHER || rivals) && !lagsBehind(other) && !other.lagsBehind(this);
     }
 
     String describeGroup() {
@@ -139,6 +164,8 @@ public record InstanceReport(
                 out.writeLong(number);
             }
             write(request, out);
+            out.writeLong(run);
+            out.writeBoolean(hasRecoveryCode);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -179,7 +206,9 @@ public record InstanceReport(
                     in.readLong(),
                     in.readLong(),
                     in.readLong(),
-                    membership(in));
+                    membership(in),
+                    in.available() > 0 ? in.readLong() : 0,
+                    in.read() > 0);
         } catch (IOException e) {
             throw new IllegalArgumentException("its report is damaged", e);
         }

@@ -1,5 +1,6 @@
 package io.jangada.node.bootstrap;
 
+import io.jangada.core.membership.Succession;
 import java.util.Collections;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -8,18 +9,62 @@ import org.jspecify.annotations.Nullable;
  * Decides which of two groups stops if they name each other's members. A wrong address on one side stops neither.
  *
  * <p>If the membership of only one group has a node of the other, that group continues: it has its quorum without that
- * node. Otherwise each node stops that sees the other group serve.
+ * node. Otherwise each node stops that sees the other group serve. A recovered group never stops for its predecessor.
  */
 public final class SplitBrain {
     private SplitBrain() {}
 
-    /** Returns why an instance must stop after this answer from an address that it names, or null. */
+    /** Returns whether the other instance has an address of this group, and was recovered without this instance. */
+    public static boolean yields(InstanceReport own, InstanceReport other) {
+        long recorded = own.members().infoOf(own.id()).incarnation();
+        return Succession.follows(other.lineage().identity(), own.lineage().identity())
+                && !own.lineage().isEmpty()
+                && own.members().isMember(own.id())
+                && (recorded == 0 || recorded == own.incarnation())
+                && own.isOfOtherGroup(other)
+                && names(own, other);
+    }
+
+    /** Returns whether an instance must stop if it has mutual contact with the other one. */
+    public static boolean speaksAgainst(InstanceReport own, InstanceReport other) {
+        return yields(own, other) || reasonToStop(own, other) != null;
+    }
+
+    private static boolean names(InstanceReport own, InstanceReport other) {
+        return own.addresses().contains(other.address())
+                || own.settings().named().contains(other.address());
+    }
+
+    /**
+     * Returns whether erased members of the other group have bootstrapped this one, from settings before its growth.
+     */
+    private static boolean isPartOf(InstanceReport own, InstanceReport other) {
+        return own.settings().cluster() == other.settings().cluster()
+                && other.joinedAddresses().containsAll(own.addresses())
+                && (own.settings().listed()
+                        ? other.settings().listed()
+                        : other.membersAt(own.address()).contains(own.id()));
+    }
+
+    private static boolean isStranger(InstanceReport own, InstanceReport other) {
+        // Two quorums of the same addresses overlap, so such groups are in different networks. The cluster id of
+        // servers
+        // depends on their first members, so it separates only lists.
+        return own.joinedAddresses().equals(other.joinedAddresses())
+                || (own.settings().listed()
+                        && own.settings().cluster() != other.settings().cluster())
+                || !(names(own, other) || isPartOf(own, other));
+    }
+
+    /** Returns why an instance must stop after {@linkplain Contacts mutual contact} with another one, or null. */
     public static @Nullable String reasonToStop(InstanceReport own, InstanceReport other) {
         // A new member that replays the log can still have the identity from before a recovery.
         if (!own.members().isMember(own.id())
                 || !other.members().isMember(other.id())
                 || !other.serves()
-                || !own.isOfOtherGroup(other)) {
+                || !own.isOfOtherGroup(other)
+                || Succession.follows(own.lineage().identity(), other.lineage().identity())
+                || isStranger(own, other)) {
             return null;
         }
         // The other group may reuse the addresses of lost members of this one.

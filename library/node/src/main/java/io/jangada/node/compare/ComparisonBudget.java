@@ -2,8 +2,8 @@ package io.jangada.node.compare;
 
 /** Spaces the automatic comparisons of a node, or of all groups of a host. Thread-safe. */
 public final class ComparisonBudget {
-    /** Checks of loaded states take a tenth of the time of one thread, and routine checks a hundredth. */
-    private static final int[] PAUSE_FACTORS = {10, 100};
+    /** Checks of loaded states delay the readiness, so they can take one thread. Routine checks take a hundredth. */
+    private static final int[] PAUSE_FACTORS = {1, 100};
 
     /** Covers the entry and the messages. */
     private static final long LEAST_COST_NANOS = 1_000_000;

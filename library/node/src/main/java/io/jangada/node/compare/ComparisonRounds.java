@@ -43,11 +43,13 @@ final class ComparisonRounds {
     private final LocalDigests local;
     private final DigestExchange exchange;
     private final Divergence divergence;
+    final OwnVerdict verdict;
     private final ComparisonTimer afterLoad;
     private final ComparisonTimer routine;
     private final Observers observers;
     private Membership members = Membership.NONE;
     private LogPosition appended = new LogPosition(0, 0);
+    private @Nullable StateComparison published;
     private long nextId;
     private long comparedIndex;
     private long busyAtNanos = Long.MIN_VALUE;
@@ -56,7 +58,8 @@ final class ComparisonRounds {
 
     ComparisonRounds(NodeId self, LocalDigests local, ReplicaChecks.Parts parts, long firstId) {
         this.local = local;
-        this.exchange = new DigestExchange(local);
+        this.verdict = new OwnVerdict(parts.marks());
+        this.exchange = new DigestExchange(local, verdict);
         this.divergence = new Divergence(self);
         this.afterLoad = new ComparisonTimer(false, parts.budget(), () -> costNanos(parts.snapshots()));
         this.routine = new ComparisonTimer(true, parts.budget(), () -> costNanos(parts.snapshots()));
@@ -70,10 +73,6 @@ final class ComparisonRounds {
                 ? latest.costNanos
                 : NANOS_PER_BYTE
                         * snapshots.newest().map(SnapshotMeta::sizeBytes).orElse(0L);
-    }
-
-    boolean suspectsSelf() {
-        return divergence.suspectsSelf();
     }
 
     /** Requests a comparison after an index. It also fails if no mark arrives within the request timeout. */
@@ -104,7 +103,6 @@ final class ComparisonRounds {
 
     /** Evaluates the digests, and ends the requests that have their result or are overdue. */
     void judge(Turn turn) {
-        StateComparison known = divergence.current();
         forgetFormer(turn.members());
         if (exchange.isOpen()) {
             busyAtNanos = turn.nowNanos();
@@ -114,8 +112,9 @@ final class ComparisonRounds {
         boolean wrong = result != null && result.decided() && result.suspects().contains(turn.self());
         if (result != null && (result.decided() || !exchange.isOpen())) {
             divergence.add(result);
+            verdict.add(result, exchange, turn);
         }
-        report(known, turn);
+        report(turn);
         if (result != null && (wrong || !exchange.isOpen())) {
             comparedIndex = result.index();
             askAtNanos = turn.nowNanos();
@@ -155,8 +154,13 @@ final class ComparisonRounds {
         }
     }
 
-    private void report(@Nullable StateComparison known, Turn turn) {
+    private void report(Turn turn) {
+        StateComparison known = published;
         StateComparison found = divergence.current();
+        if (found == null && verdict.isOutvoted()) {
+            found = new StateComparison(local.loadedIndex, List.of(turn.self()), List.of(turn.self()), true, List.of());
+        }
+        published = found;
         if (!Objects.equals(known, found)) {
             turn.loop().publish(found);
             if (found != null && (known == null || !known.suspects().equals(found.suspects()))) {
@@ -177,7 +181,10 @@ final class ComparisonRounds {
             dueNanos = Math.min(dueNanos, each.deadlineNanos);
             afterIndex = Math.max(afterIndex, each.afterIndex);
         }
-        if (!waiting.isEmpty() && !exchange.isOpen() && turn.nowNanos() >= askAtNanos) {
+        // The others do not answer for an old mark that this node has replayed.
+        if (!waiting.isEmpty()
+                && (!exchange.isOpen() || exchange.markIndex() <= afterIndex)
+                && turn.nowNanos() >= askAtNanos) {
             askAtNanos = turn.retryAtNanos();
             if (status.leads()) {
                 appendMark(afterIndex, turn);
@@ -193,9 +200,14 @@ final class ComparisonRounds {
         boolean possible = local.supported
                 && !status.leader().isNone()
                 && members.voters().size() + members.learners().size() > 1;
-        boolean loaded = possible && comparedIndex < local.loadedIndex && !turn.isTooOld(status.leader());
+        boolean due = verdict.isAwaited() || (verdict.neededIndex() >= 0 && comparedIndex < local.loadedIndex);
+        boolean loaded = due && possible && local.hasState && !turn.isTooOld(status.leader());
+        if (due && !loaded && local.probed && !status.leader().isNone()) {
+            verdict.impossible();
+        }
         if (afterLoad.fires(loaded, turn)) {
-            request(local.loadedIndex, Long.MAX_VALUE, turn, (result, ended) -> {});
+            long afterIndex = Math.max(Math.max(local.loadedIndex, comparedIndex), verdict.neededIndex());
+            request(afterIndex, Long.MAX_VALUE, turn, (result, ended) -> verdict.attemptEnded());
         }
         if (routine.fires(possible && status.leads() && local.changed, turn)) {
             appendMark(Long.MAX_VALUE, turn);

@@ -38,7 +38,7 @@ final class ComparisonTimer {
         boolean fires = nowNanos >= dueNanos;
         if (fires || dueNanos == Long.MAX_VALUE) {
             reserved = false;
-            dueNanos = nowNanos + turn.electionNanos() * (routine || fires ? ROUTINE_TIMEOUTS : 1);
+            dueNanos = nowNanos + turn.electionNanos() * (routine || fires ? ROUTINE_TIMEOUTS : 0);
         }
         return fires;
     }

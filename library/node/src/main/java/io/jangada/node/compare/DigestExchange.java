@@ -5,8 +5,10 @@ import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.NodeId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Exchanges the digests of the latest mark with all members. Only for the thread of the loop. */
@@ -22,7 +24,9 @@ final class DigestExchange {
     /** The digests at the current mark. They stay if a member answers for another mark. */
     private final Map<NodeId, Long> digests = new HashMap<>();
 
+    private final Set<NodeId> copies = new HashSet<>();
     private final LocalDigests local;
+    private final OwnVerdict verdict;
     private @Nullable AppliedMark mark;
     private Kind announced = Kind.COMPUTING;
     private boolean open;
@@ -30,7 +34,8 @@ final class DigestExchange {
     private long queryAtNanos;
     private long endNanos;
 
-    DigestExchange(LocalDigests local) {
+    DigestExchange(LocalDigests local, OwnVerdict verdict) {
+        this.verdict = verdict;
         this.local = local;
     }
 
@@ -42,7 +47,7 @@ final class DigestExchange {
     void receive(StateNotice notice, Turn turn) {
         if (notice.kind() != Kind.DIGEST_QUERY) {
             Answer known = answerOf(notice.from(), notice.id());
-            if (known == null || known.notice.kind() == Kind.COMPUTING) {
+            if (known == null || known.notice.kind() == Kind.COMPUTING || notice.kind() == Kind.DIGEST) {
                 answers.put(notice.from(), new Answer(notice, turn.nowNanos()));
             }
         } else if (mark != null && mark.id == notice.id()) {
@@ -56,7 +61,8 @@ final class DigestExchange {
     }
 
     private void answer(NodeId to, AppliedMark own, Turn turn) {
-        turn.send(to, announced, own.id, local.format, announced == Kind.DIGEST ? own.digest : 0);
+        Kind kind = announced == Kind.DIGEST && verdict.isCopy() ? Kind.DIGEST_OF_COPY : announced;
+        turn.send(to, kind, own.id, local.format, announced == Kind.DIGEST ? own.digest : 0);
     }
 
     /** Discards the digest of a replica that has left the group. */
@@ -76,6 +82,7 @@ final class DigestExchange {
         if (hasNewMark()) {
             mark = local.latest;
             digests.clear();
+            copies.clear();
             announced = Kind.COMPUTING;
             open = true;
             startNanos = turn.nowNanos();
@@ -111,13 +118,44 @@ final class DigestExchange {
     private @Nullable StateComparison compare(AppliedMark own, Turn turn) {
         for (NodeId peer : turn.peers()) {
             Answer answer = answerOf(peer, own.id);
-            if (answer != null && answer.notice.kind() == Kind.DIGEST && answer.notice.format() == local.format) {
-                digests.put(peer, answer.notice.value());
+            Kind kind = answer == null ? Kind.UNKNOWN : answer.notice.kind();
+            if (answer != null
+                    && (kind == Kind.DIGEST || kind == Kind.DIGEST_OF_COPY)
+                    && answer.notice.format() == local.format) {
+                add(peer, answer.notice.value(), kind == Kind.DIGEST_OF_COPY);
             }
         }
         if (announced == Kind.DIGEST) {
-            digests.put(turn.self(), own.digest);
+            add(turn.self(), own.digest, verdict.isCopy());
         }
-        return announced == Kind.COMPUTING ? null : Divergence.judge(own.index, turn.self(), turn.members(), digests);
+        return announced == Kind.COMPUTING
+                ? null
+                : Divergence.judge(own.index, turn.self(), turn.members(), digests, copies);
+    }
+
+    private void add(NodeId member, long digest, boolean isCopy) {
+        digests.put(member, digest);
+        copies.remove(member);
+        if (isCopy) {
+            copies.add(member);
+        }
+    }
+
+    long markIndex() {
+        return mark == null ? 0 : mark.index;
+    }
+
+    /** Returns whether a majority, with its copies, has another digest than this node. */
+    boolean isOutnumbered(Turn turn) {
+        Long agreed = Divergence.agreed(turn.members(), digests);
+        return agreed != null && !agreed.equals(digests.getOrDefault(turn.self(), agreed));
+    }
+
+    /** Returns the members that could have answered for the current mark, but have not. */
+    List<NodeId> silent(Turn turn) {
+        long id = mark == null ? 0 : mark.id;
+        return turn.peers().stream()
+                .filter(peer -> answerOf(peer, id) == null && !digests.containsKey(peer) && !turn.isTooOld(peer))
+                .toList();
     }
 }

@@ -6,6 +6,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,11 +26,24 @@ final class Divergence {
         this.self = self;
     }
 
-    static StateComparison judge(long index, NodeId self, Membership members, Map<NodeId, Long> digests) {
+    /** Returns the digest of a majority, or null. An only voter is one, but no better evidence than its learner. */
+    static @Nullable Long agreed(Membership members, Map<NodeId, Long> digests) {
         Long agreed = Quorum.agreed(members, digests::get);
-        // An only voter is a majority, but no better evidence than its learner.
-        boolean decided = agreed != null && Collections.frequency(digests.values(), agreed) > 1;
+        return Collections.frequency(digests.values(), agreed) > 1 ? agreed : null;
+    }
+
+    /**
+     * @param copies the members that only repeat the state of another one, so that they decide nothing against a voter
+     */
+    static StateComparison judge(
+            long index, NodeId self, Membership members, Map<NodeId, Long> digests, Set<NodeId> copies) {
         boolean differ = Set.copyOf(digests.values()).size() > 1;
+        Map<NodeId, Long> opinions = new HashMap<>(digests);
+        if (differ || !Turn.withState(members).stream().filter(members::isVoter).allMatch(digests::containsKey)) {
+            opinions.keySet().removeAll(copies);
+        }
+        Long agreed = agreed(members, opinions);
+        boolean decided = agreed != null;
         List<NodeId> equal = new ArrayList<>();
         List<NodeId> suspects = new ArrayList<>();
         List<NodeId> missing = new ArrayList<>();
@@ -50,10 +64,6 @@ final class Divergence {
     @Nullable
     StateComparison current() {
         return current;
-    }
-
-    boolean suspectsSelf() {
-        return current != null && current.suspects().contains(self);
     }
 
     /** Adds a result. A member that is missing in it stays a suspect. */

@@ -49,7 +49,12 @@ public final class LocalDigests {
     private final Clock clock;
     private final AtomicReference<@Nullable AppliedMark> waiting = new AtomicReference<>();
     private Runnable wakeWorker = () -> {};
-    private boolean probed;
+
+    /** True if {@link #supported} is known. */
+    volatile boolean probed;
+
+    /** False while the state machine has got no command and no snapshot. */
+    volatile boolean hasState;
 
     public LocalDigests(StateMachine<?> machine, Runnable wakeLoop, Clock clock) {
         this.machine = machine;
@@ -70,6 +75,7 @@ public final class LocalDigests {
     /** Records that the state at this index is from an earlier run or from a snapshot. */
     public void loaded(long index) {
         loadedIndex = Math.max(loadedIndex, index);
+        hasState = loadedIndex > 0;
         if (supported) {
             wakeLoop.run();
         }
@@ -79,6 +85,9 @@ public final class LocalDigests {
     public boolean applied(Entry entry) {
         if (entry.markId().isPresent()) {
             return entry.index() > loadedIndex;
+        }
+        if (!hasState && (entry.type() == EntryType.COMMAND || entry.type() == EntryType.RESTORE)) {
+            hasState = true;
         }
         if (!changed && (entry.type() != EntryType.NO_OP || entry.epochMillis().isPresent())) {
             changed = true;
@@ -92,9 +101,9 @@ public final class LocalDigests {
     /** Finds out, once, whether the state machine supplies digests. Call it between two batches. */
     public void probe(UserCalls calls) {
         if (!probed) {
-            probed = true;
             Optional<StateSnapshot> state = stateOf(calls);
             supported = state.isPresent();
+            probed = true;
             if (supported) {
                 discard(new AppliedMark(0, 0, state.get()));
                 wakeLoop.run();

@@ -10,6 +10,7 @@ import io.jangada.core.Raft;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.step.Effects;
 import io.jangada.node.NodeConfig;
+import io.jangada.node.disk.FolderMarks;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
@@ -20,6 +21,7 @@ import io.jangada.node.thread.CallbackExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,6 +41,7 @@ public final class ReplicaChecks {
             Observers observers,
             CallbackExecutor callbacks,
             ComparisonBudget budget,
+            FolderMarks marks,
             Clock clock) {}
 
     public final SkipSurvey skips;
@@ -73,7 +76,7 @@ public final class ReplicaChecks {
             if (local.supported && !turn.isTooOld(raft.status().leader())) {
                 comparisons.request(index, deadlineNanos, turn, (result, ended) -> finish(future, result));
             } else {
-                future.succeed(Divergence.judge(index, turn.self(), turn.members(), Map.of()));
+                future.succeed(Divergence.judge(index, turn.self(), turn.members(), Map.of(), Set.of()));
             }
         });
     }
@@ -140,6 +143,21 @@ public final class ReplicaChecks {
         gate.hold(chunk);
         parts.inbox.wake();
         return true;
+    }
+
+    public FolderMarks marks() {
+        return parts.marks;
+    }
+
+    public OwnVerdict verdict() {
+        return comparisons.verdict;
+    }
+
+    /** Records that the state may become a copy. Call it before a piece is stored. Only for the thread of the loop. */
+    public void receivesSnapshot(long index) {
+        if (!local.probed || local.supported) {
+            comparisons.verdict.receivesSnapshot(index);
+        }
     }
 
     /** Does the due work, and returns the time of the next call. Only for the thread of the loop. */

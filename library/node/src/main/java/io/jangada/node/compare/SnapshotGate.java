@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Holds the pieces of a snapshot until this leader has compared its state, and while it is a suspect. A copy of a wrong
- * state could outvote the right one. Only for the thread of the loop.
+ * Holds the pieces of a snapshot until this leader has compared its state, so that a leader that is outvoted sends
+ * none. Only for the thread of the loop.
  */
 final class SnapshotGate {
     private final Map<NodeId, Effects.ReadChunk> held = new TreeMap<>();
@@ -39,7 +39,7 @@ final class SnapshotGate {
                 .removeIf(chunk -> !status.leads()
                         || chunk.term() != status.term()
                         || !turn.members().isMember(chunk.peer()));
-        if (held.isEmpty() || comparisons.suspectsSelf()) {
+        if (held.isEmpty() || comparisons.verdict.isOutvoted()) {
             return;
         }
         boolean open = turn.nowNanos() < openUntilNanos || !canCompare(turn);

@@ -143,7 +143,7 @@ public final class BackgroundWorker extends SignalledWorker {
         }
     }
 
-    private void submit(Runnable task) {
+    void submit(Runnable task) {
         queue.add(task);
         wake();
     }

@@ -3,6 +3,7 @@ package io.jangada.node.host;
 import io.jangada.api.GroupId;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -41,6 +42,10 @@ final class GroupContacts {
     private long committedIdentity;
 
     private boolean anyWaiting;
+
+    /** True if the host of a member runs a group that was recovered from this one. */
+    boolean anySuccessor;
+
     /** True if a row of this group has changed on any host since the latest {@link #refresh}. */
     private volatile boolean outdated = true;
     /** The earliest of the times that the latest {@link #refresh} has passed on, or the time of that call. */
@@ -119,6 +124,7 @@ final class GroupContacts {
         oldestNanos = nowNanos;
         GroupRow own = row;
         anyWaiting = false;
+        anySuccessor = false;
         for (int i = 0; i < members.size(); i++) {
             NodeId member = members.get(i);
             PeerHost host = heartbeats.peer(member);
@@ -127,7 +133,10 @@ final class GroupContacts {
             }
             GroupRow other = host.row(group);
             boolean agrees = other != null && own.hasSameLeader(other);
-            anyWaiting |= other != null && !agrees && !own.isForeign(other);
+            anyWaiting |= other != null
+                    && !agrees
+                    && (!own.isForeign(other) || Succession.follows(own.identity(), other.identity()));
+            anySuccessor |= other != null && Succession.follows(other.identity(), own.identity());
             if (agrees) {
                 inContact.add(member);
             }
@@ -172,7 +181,8 @@ final class GroupContacts {
             return member;
         }
         GroupRow own = row;
-        boolean foreign = member ? own != null && own.isForeign(other) : other.identity() != current.identity();
+        boolean foreign = !Succession.areRelated(other.identity(), current.identity())
+                && (!member || (own != null && own.isForeign(other)));
         if (foreign && warned.compareAndSet(false, true)) {
             LOG.warn(
                     "group {} ignores node {}: that node has another group with this id, because one of the two was"

@@ -192,6 +192,11 @@ final class HostedLoop extends LoopTimers {
         return idle && row() != null;
     }
 
+    @Override
+    public boolean seesSuccessor() {
+        return contacts.anySuccessor;
+    }
+
     GroupLeadership leadership() {
         return leadership;
     }

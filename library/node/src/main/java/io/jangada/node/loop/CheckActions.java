@@ -33,6 +33,6 @@ record CheckActions(NodeLoop<?> loop, EffectExecutor<?> executor, BackgroundWork
 
     @Override
     public void fail(String why) {
-        loop.fail(why, new IllegalStateException(why));
+        executor.checks.marks().afterwards(() -> loop.fail(why, new IllegalStateException(why)));
     }
 }

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,7 @@ public final class EffectExecutor<R> {
     final ReplicaChecks checks;
     private final GroupId group;
     private final Raft raft;
-    private final Transport transport;
+    final Transport transport;
     private final Journal journal;
     private final Applier<R> applier;
     private final BackgroundWorker background;
@@ -59,6 +60,8 @@ public final class EffectExecutor<R> {
     private boolean identityIsUncommitted;
     private final Map<NodeId, String> newAddresses = new HashMap<>();
     LongSupplier delayNanos = () -> -1;
+    Consumer<Effects.ReadReady> onRead = read -> {};
+    private boolean silent;
     private Outbox outbox = new Outbox();
     private BiConsumer<String, Throwable> onFailure = (what, cause) -> {};
 
@@ -99,6 +102,9 @@ public final class EffectExecutor<R> {
     }
 
     private void transmit(Message message) {
+        if (silent) {
+            return;
+        }
         outbox.send(() -> {
             try {
                 transport.send(group, Extensions.formFor(transport, message));
@@ -162,6 +168,7 @@ public final class EffectExecutor<R> {
         }
         for (int i = 0; i < effects.readReady().size(); i++) {
             requests.reads().confirmed(effects.readReady().get(i));
+            onRead.accept(effects.readReady().get(i));
         }
         passReachedRequests();
         if (!effects.isRoutine()) {
@@ -180,6 +187,8 @@ public final class EffectExecutor<R> {
                 background.readChunk(chunk);
             }
         }
+        effects.stageChunks()
+                .forEach(chunk -> checks.receivesSnapshot(chunk.snapshot().index()));
         effects.stageChunks().forEach(chunk -> background.stageChunk(chunk, applier.isWitness()));
         effects.refused().forEach(refused -> requests.refused(refused, nowNanos));
         effects.changesRefused().forEach(refused -> requests.changes().refused(refused, nowNanos));
@@ -190,7 +199,7 @@ public final class EffectExecutor<R> {
     }
 
     /** Runs the comparisons. Returns the time of the next call. */
-    long runChecks(NodeLoop<R> loop, long nowNanos) {
+    long runChecks(NodeLoop<?> loop, long nowNanos) {
         return loop.failure() == null ? checks.run(new CheckActions(loop, this, background), nowNanos) : Long.MAX_VALUE;
     }
 
@@ -200,12 +209,22 @@ public final class EffectExecutor<R> {
         identityIsUncommitted =
                 members.identity() != raft.status().currentMembership().identity();
         members.info().forEach((node, info) -> newAddresses.remove(node, info.address()));
-        if (!members.isNone()) {
+        if (silent) {
+            transport.members(group, Membership.ofVoters(raft.status().self()));
+        } else if (!members.isNone()) {
             transport.members(
                     group,
                     newAddresses.isEmpty()
                             ? members
                             : InstanceReport.withAddresses(members, newAddresses::getOrDefault));
+        }
+    }
+
+    /** Stops or resumes all messages and connections. Those of a copy would replace the connections of its original. */
+    void setSilent(boolean value) {
+        if (silent != value) {
+            silent = value;
+            connectToMembers();
         }
     }
 

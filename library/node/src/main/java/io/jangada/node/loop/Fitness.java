@@ -11,6 +11,8 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.replication.Forwarded;
 import io.jangada.core.replication.ForwardedCodec;
 import io.jangada.core.step.Event;
+import io.jangada.node.bootstrap.InstanceLife;
+import io.jangada.node.bootstrap.InstanceState;
 import io.jangada.node.observe.Slowness;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -27,6 +29,7 @@ final class Fitness {
     private static final Logger LOG = LoggerFactory.getLogger(Fitness.class);
 
     private final Raft raft;
+    private final InstanceLife life;
     private final Slowness slowness;
     private final LongSupplier appliedIndex;
     private final BlockedLeader blocked;
@@ -43,7 +46,8 @@ final class Fitness {
 
     private long requestedAtNanos;
 
-    Fitness(Timing timing, LoopTimers timers, LongSupplier appliedIndex) {
+    Fitness(Timing timing, LoopTimers timers, LongSupplier appliedIndex, InstanceLife life) {
+        this.life = life;
         this.raft = timers.raft;
         this.slowness = timers.slowness;
         this.appliedIndex = appliedIndex;
@@ -57,7 +61,8 @@ final class Fitness {
     }
 
     private boolean isFit(long nowNanos) {
-        return raft.hasAmpleSpace()
+        return life.state() != InstanceState.OUTVOTED
+                && raft.hasAmpleSpace()
                 && !raft.diskStall(nowNanos).isThere()
                 && !blocked.isBlocked(appliedIndex.getAsLong(), nowNanos)
                 && !slowness.rests(nowNanos);

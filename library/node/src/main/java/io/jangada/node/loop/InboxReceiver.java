@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes the calls of the transport to the inbox of a node, and decodes the base forms of extension messages. */
 @ReadsExtensions
-public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey, ReplicaChecks checks)
+public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, NodeLoop<?> loop, ReplicaChecks checks)
         implements MessageReceiver {
     @Override
     public void receive(Message message) {
@@ -93,7 +93,11 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey, 
 
     @Override
     public CompletableFuture<byte[]> answer(byte[] question) {
-        return survey.answer(question);
+        PeerSurvey survey = loop.readiness.survey;
+        return survey == null || loop.failure() != null
+                ? CompletableFuture.failedFuture(
+                        new IllegalStateException("its node has failed, or answers no questions"))
+                : survey.questions.answer(question);
     }
 
     @Override

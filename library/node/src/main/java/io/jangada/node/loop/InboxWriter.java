@@ -182,8 +182,9 @@ public final class InboxWriter<R> {
     }
 
     public void read(Request.Read<?> read) {
-        boolean local =
-                read.level() instanceof ReadLevel.Local && !parts.applier().isWitness();
+        boolean local = read.level() instanceof ReadLevel.Local
+                && !parts.applier().isWitness()
+                && parts.loop().readiness.rejection == null;
         submit(read, () -> local ? readLocally(read) : inbox.offer(read));
     }
 

@@ -42,7 +42,7 @@ public final class LoopReports {
     private final Meters meters;
     private final DamageReporter damage;
     private final PublishedProgress progress;
-    private Timing timing;
+    Timing timing;
     private boolean removed;
     private NodeId rejecting = NodeId.NONE;
     private Health health = Health.RUNNING;

@@ -59,6 +59,11 @@ public class LoopTimers {
         return timing.heartbeatIntervalNanos();
     }
 
+    /** Returns whether the heartbeats of a host show that a member has recovered the group. */
+    public boolean seesSuccessor() {
+        return false;
+    }
+
     public void turnStarts() {}
 
     public void turnEnded() {}

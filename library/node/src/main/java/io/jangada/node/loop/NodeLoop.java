@@ -13,7 +13,6 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
@@ -21,7 +20,7 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.CallWatchdog;
-import io.jangada.node.bootstrap.SurveySetup;
+import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.node.observe.DiskHealth;
 import io.jangada.node.observe.LeaderJobs;
 import io.jangada.node.observe.PublishedStatus;
@@ -57,23 +56,23 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     private static final int MESSAGES_PER_TURN = 256;
     private static final Event TICK = new Event.Tick();
 
-    private final Raft raft;
-    private final Inbox<R> inbox;
+    final Raft raft;
+    final Inbox<R> inbox;
     final OpenRequests<R> requests;
-    private final EffectExecutor<R> executor;
-    private final Applier<R> applier;
-    private final LoopReports reports;
+    final EffectExecutor<R> executor;
+    final Applier<R> applier;
+    final LoopReports reports;
     private final LoopMeter meter;
-    private final LoopTimers timers;
-    private final Clock clock;
+    final LoopTimers timers;
+    final Clock clock;
     private final DiskHealth disk;
     private final PublishedStatus status;
     final LeaderJobs<R> jobs;
     private final RequestSubmitter<R> submitter;
-    private final NodeConfig initialConfig;
+    final NodeConfig initialConfig;
     private final TimeEntries times;
     final Fitness fitness;
-    public final PeerSurvey survey;
+    final Readiness readiness;
     private @Nullable RestoreSteps restore;
     private volatile @Nullable Failure failure;
 
@@ -98,7 +97,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             LoopTimers timers,
             Executor callbacks,
             Clock clock,
-            @Nullable SurveySetup setup) {
+            @Nullable InstanceSetup setup,
+            long seed) {
         this.raft = raft;
         this.inbox = inbox;
         this.requests = requests;
@@ -109,16 +109,16 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.timers = timers;
         this.clock = clock;
 
-        this.survey = new PeerSurvey(setup, config, raft, this, inbox, executor, clock);
+        this.initialConfig = config;
+        this.readiness = new Readiness(this, setup, seed);
         this.disk = new DiskHealth(config.raft().self());
         this.status = new PublishedStatus(
                 statusOf(Health.RUNNING, raft.status()), applier::appliedIndex, disk::status, callbacks);
         this.jobs = new LeaderJobs<>(status, callbacks);
         this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
-        this.initialConfig = config;
         this.checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
         this.times = new TimeEntries(applier, clock);
-        this.fitness = new Fitness(config.raft().timing(), timers, applier::appliedIndex);
+        this.fitness = new Fitness(config.raft().timing(), timers, applier::appliedIndex, readiness.life);
         executor.delayNanos = () -> fitness.delayNanos(clock.nanoTime());
     }
 
@@ -133,7 +133,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
                 disk.status(),
                 raft.isRemoved(),
                 raft.rejectedBy(),
-                health == Health.RUNNING ? survey.waitingFor() : null);
+                health == Health.RUNNING ? readiness.waitingFor() : null);
     }
 
     /** Returns the status after the latest step, with its listeners. Thread-safe. */
@@ -157,11 +157,6 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
                 status.current().raft().leads(), timers.leaderHeardAtNanos(), clock.nanoTime());
     }
 
-    /** See {@link Raft#membersWithout}. Only for the thread of the loop. */
-    List<NodeId> membersWithout(PeerFeature feature) {
-        return raft.membersWithout(feature);
-    }
-
     /** Returns the protocol's part of the status. Only for the thread of the loop. */
     RaftStatus raftStatus() {
         return status.raft();
@@ -176,7 +171,9 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             return RequestErrors.removed(status.raft());
         }
         NodeId peer = raft.rejectedBy();
-        return peer.isNone() ? null : RequestErrors.rejected(status.raft().self(), peer);
+        return peer.isNone()
+                ? readiness.rejection
+                : RequestErrors.rejected(status.raft().self(), peer);
     }
 
     CommandAdmission admission() {
@@ -257,9 +254,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     }
 
     private void runChecks(long startNanos) {
-        long probeNanos = Math.min(survey.check(startNanos), timers.measureLateness(checkIntervalNanos, startNanos));
-        probeNanos = Math.min(probeNanos, executor.runChecks(this, startNanos));
-        if (!survey.delaysElection() && timers.isTickDue(status.raft(), startNanos)) {
+        long probeNanos = Math.min(readiness.check(startNanos), timers.measureLateness(checkIntervalNanos, startNanos));
+        if (readiness.ticks() && timers.isTickDue(status.raft(), startNanos)) {
             step(TICK);
         }
         long nowNanos = clock.nanoTime();
@@ -282,7 +278,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         checkedAtNanos = nowNanos;
         coreDeadlineNanos = raft.nextDeadline();
         dueNanos = Math.min(times.deadlineNanos(), RestoreSteps.deadlineNanos(inbox.restore(), nowNanos));
-        long tickNanos = survey.delaysElection() ? Long.MAX_VALUE : timers.deadlineNanos(status.raft());
+        long tickNanos = readiness.ticks() ? timers.deadlineNanos(status.raft()) : Long.MAX_VALUE;
         dueNanos = Math.min(dueNanos, Math.min(tickNanos, requests.nextDeadline(nowNanos)));
         dueNanos = Math.min(dueNanos, Math.min(probeNanos, timers.beforeWaiting(nowNanos)));
     }
@@ -364,6 +360,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             Message message = inbox.pollMessage();
             if (message == null) {
                 return;
+            } else if (!readiness.accepts(message)) {
+                continue;
             }
             List<Message> run = inbox.pollRunOf(message);
             Effects effects = new Effects();

@@ -160,7 +160,7 @@ final class RestoreSteps {
         if (overdue) {
             return failed("the time ran out while this node " + step.activity + ". Retry with a longer timeout", null);
         }
-        List<NodeId> outdated = loop.membersWithout(PeerFeature.RESTORES);
+        List<NodeId> outdated = loop.raft.membersWithout(PeerFeature.RESTORES);
         return outdated.isEmpty()
                 ? null
                 : failed(

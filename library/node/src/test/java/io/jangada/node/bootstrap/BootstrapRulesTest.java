@@ -31,10 +31,11 @@ class BootstrapRulesTest {
         "b list=ab; a list=ab, WAIT, a to bootstrap",
         "a list=abc; b list=abc, WAIT, c: it has not answered",
         "a list=ab; b list=abc, WAIT, b: it has the list",
+        "a list=ab; b list=ab code, WAIT, it has a recovery code",
         "a list=ab; b list=ab ids, WAIT, self and peer",
         "a list=ab; b list=ab state=1, WAIT, another initial state",
         "a list=ab; b list=ab cluster=1, WAIT, another cluster id",
-        "a list=ab; b group=7 voters=ab, WAIT, restart b with the recovery code",
+        "a list=ab; b group=7 voters=ab, WAIT_FOR_QUORUM, let b continue alone",
         "a list=a; a" + LED + ", WAIT, its own address",
         "c list=abc; a" + LED + "; b" + LED + ", REQUEST_CHANGE, the leader a",
         "c list=abc; a" + LED + ", WAIT, the voters [b]",
@@ -54,8 +55,8 @@ class BootstrapRulesTest {
     @ParameterizedTest
     @CsvSource({
         "a group=7 voters=abc; b; c, RECOVER",
-        "a group=7 voters=abc term=1; b; c, WAIT",
-        "b group=7 voters=abc; c, WAIT",
+        "a group=7 voters=abc term=1; b; c, WAIT_FOR_QUORUM",
+        "b group=7 voters=abc; c, WAIT_FOR_QUORUM",
         "a group=7 voters=abc; b group=7 voters=abc, WAIT",
         "a group=7 voters=abc leader=b, WAIT",
         "a group=7 voters=abc; b group=8 voters=b, WAIT"

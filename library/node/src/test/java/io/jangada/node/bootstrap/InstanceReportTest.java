@@ -29,7 +29,7 @@ class InstanceReportTest {
 
     @Test
     void aTruncatedReportIsRejected() {
-        for (int length = 0; length < bytes.length; length++) {
+        for (int length = 0; length < bytes.length - 9; length++) {
             byte[] part = Arrays.copyOf(bytes, length);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> InstanceReport.decode(part.length < Integer.BYTES ? part : withChecksum(part)));
@@ -47,5 +47,11 @@ class InstanceReportTest {
                     .as("bit %d: %s", bit, failure)
                     .isTrue();
         }
+    }
+
+    @Test
+    void aReportOfAnEarlierReleaseLacksTheLastTwoFields() {
+        assertThat(InstanceReport.decode(withChecksum(Arrays.copyOf(bytes, bytes.length - 9))))
+                .isEqualTo(report);
     }
 }

@@ -49,7 +49,9 @@ final class ReportText {
                 number(text, "term"),
                 index,
                 index,
-                InstanceReport.NO_REQUEST);
+                InstanceReport.NO_REQUEST,
+                0,
+                text.contains(" code"));
     }
 
     static NodeId id(long group, int address) {

@@ -16,6 +16,9 @@ class SplitBrainRuleTest {
         "both memberships, a group=7 voters=abC leader=a, c group=8 voters=Acd leader=c, true",
         "the claimed node, a list=abc group=7 voters=a, b list=abc group=8 voters=Abc leader=b, true",
         "the claiming group, b list=abc group=8 voters=Abc leader=b, a list=abc group=7 voters=a, false",
+        "another environment, a group=7 voters=abc leader=a, c group=8 voters=abc leader=c, false",
+        "an erased first member, a list=a group=7 voters=a, b list=abc group=8 voters=abc leader=b, true",
+        "an unnamed group, a list=a group=7 voters=a, b list=abc group=8 voters=Abc leader=b, false",
         "no other leader, a list=abc group=7 voters=a, b list=abc group=8 voters=Abc, false"
     })
     void aNodeStopsOnlyIfAServingGroupNamesItsOwn(String name, String own, String other, boolean stops) {

@@ -18,6 +18,6 @@ class ComparisonBudgetTest {
                         .map(group -> budget.reserve(false, 0, 3, 0))
                         .filter(start -> start < second)
                         .count())
-                .isEqualTo(34);
+                .isEqualTo(334);
     }
 }

@@ -32,6 +32,7 @@ import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.BackgroundWorker;
+import io.jangada.node.disk.FolderMarks;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.observe.Meters;
@@ -85,8 +86,15 @@ public final class EffectHarness {
         Observers observers = new Observers(Runnable::run);
         Meters meters = new Meters(ports.clock(), null);
         LocalDigests digests = new LocalDigests(machine, inbox::wake, ports.clock());
+        background = new BackgroundWorker(storage, snapshots, inbox, observers, meters);
         var parts = new ReplicaChecks.Parts(
-                inbox, snapshots, observers, new CallbackExecutor(null), new ComparisonBudget(), ports.clock());
+                inbox,
+                snapshots,
+                observers,
+                new CallbackExecutor(null),
+                new ComparisonBudget(),
+                new FolderMarks(null, background, inbox),
+                ports.clock());
         SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests);
         SnapshotTrigger trigger = new SnapshotTrigger(
                 machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
@@ -100,7 +108,6 @@ public final class EffectHarness {
                 recovery,
                 meters,
                 new EntrySkips(config.group(), storage, checks.skips));
-        background = new BackgroundWorker(storage, snapshots, inbox, observers, meters);
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
         executor = new EffectExecutor<>(

@@ -55,6 +55,11 @@ public final class AddressText {
                 : address;
     }
 
+    /** Returns whether a host is an IP address, and not a name. */
+    public static boolean isLiteral(String host) {
+        return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+    }
+
     private static boolean isWildcard(String host) {
         byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
         if (literal == null) {

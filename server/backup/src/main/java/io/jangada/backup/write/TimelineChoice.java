@@ -6,6 +6,7 @@ import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.backup.store.ObjectContent;
 import io.jangada.backup.store.ObjectStore;
+import io.jangada.core.membership.Succession;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,6 +45,7 @@ final class TimelineChoice {
     @Nullable
     TimelineCursor find(ArchivingMember.Facts facts) throws IOException {
         Map<Integer, Long> secrets = new HashMap<>(Map.of(originOf(secretOf(facts)), secretOf(facts)));
+        Succession.predecessorsOf(facts.identity()).forEach(secret -> secrets.put(originOf(secret), secret));
         facts.incarnations().forEach(secret -> secrets.put(originOf(secret), secret));
         List<TimelineCursor> listed = new ArrayList<>();
         for (TimelineName name : TimelineName.list(objects)) {

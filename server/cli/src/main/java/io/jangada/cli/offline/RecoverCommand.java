@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
                     + " on the data folder of each. Choose the survivor with the highest last term; if equal, with the"
                     + " highest last entry. Run the command there, start its server as usual, and add new members."
                     + " Delete the data folders of all members not named with --member: if one starts"
-                    + " again, there are two clusters.%n"
+                    + " again, there are two clusters until it reaches the new one.%n"
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -135,7 +135,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 .collect(Collectors.joining(", "));
         if (!excluded.isEmpty()) {
             out().println("To delete: the data folders of " + excluded
-                    + ". If one of these members starts again with its folder, there are two clusters.");
+                    + ". If one of these members starts again with its folder, there are two clusters"
+                    + " until it reaches this one and stops.");
         }
         out().println();
     }

@@ -56,6 +56,8 @@ record PodReports(PodName self, int replicas) {
                 0,
                 0,
                 0,
-                InstanceReport.NO_REQUEST);
+                InstanceReport.NO_REQUEST,
+                0,
+                false);
     }
 }

@@ -8,7 +8,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.node.SimNode;
 import io.jangada.testkit.sim.world.AnnouncedVersion;
-import io.jangada.testkit.sim.world.GroupRecognition;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,8 +52,8 @@ final class MembershipChangeGenerator {
             long present = world.checks().membership().index();
             change = change.ifAt(chance.chance(0.85) ? present : present + 1);
         }
-        // A forced change skips the check of the members' versions.
-        boolean mayForce = !namesWitness || !world.roster().has(AnnouncedVersion.FIRST_RELEASE);
+        // A forced change skips the checks that a witness needs: those of the versions, and of its deleted entries.
+        boolean mayForce = nodes.stream().noneMatch(SimNode::isWitness);
         return mayForce && chance.chance(0.1) ? change.forced() : change;
     }
 
@@ -95,9 +94,7 @@ final class MembershipChangeGenerator {
     private List<NodeId> outside(Membership membership) {
         List<NodeId> outside = new ArrayList<>();
         for (SimNode node : nodes) {
-            if (!node.isWiped()
-                    && !membership.isMember(node.id())
-                    && !GroupRecognition.looksForeign(node.lastMembership(), membership)) {
+            if (!node.isWiped() && !membership.isMember(node.id())) {
                 outside.add(node.id());
             }
         }

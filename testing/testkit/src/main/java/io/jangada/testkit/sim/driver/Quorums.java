@@ -53,23 +53,7 @@ final class Quorums {
 
     /** Returns whether this node has its data: it was never wiped, and it has repaired all damage to its disk. */
     boolean isHealthy(SimNode node) {
-        return !node.isWiped()
-                && !world.damagedNodes().isDamaged(node.id())
-                && !lacksNeededEntries(node)
-                && !lacksFirstEntries(node);
-    }
-
-    /** A forced promotion can make a voter of a node without entries, after a witness has compacted its log. */
-    private boolean lacksFirstEntries(SimNode node) {
-        NodeStatus status = node.status();
-        Membership membership = world.checks().currentMembership();
-        return node.isWitness()
-                && status != null
-                && status.raft().firstIndex() > 1
-                && members().stream()
-                        .anyMatch(other -> membership.isVoter(other.id())
-                                && !other.isWiped()
-                                && world.checks().lastDurable(other.id()) == 0);
+        return !node.isWiped() && !world.damagedNodes().isDamaged(node.id()) && !lacksNeededEntries(node);
     }
 
     /**

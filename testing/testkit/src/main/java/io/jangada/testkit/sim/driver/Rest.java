@@ -7,7 +7,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.node.SimClients;
 import io.jangada.testkit.sim.node.SimNode;
-import io.jangada.testkit.sim.world.GroupRecognition;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.util.HashSet;
 import java.util.List;
@@ -87,9 +86,7 @@ final class Rest implements Ending.Phase {
             return leaders.size() + " nodes lead";
         }
         for (SimNode member : quorums.members()) {
-            if (member.isWiped()
-                    || GroupRecognition.needsReplacement(
-                            member.id(), member.lastMembership(), membership.membership())) {
+            if (member.isWiped()) {
                 operator.remove(leaders.get(0), member.id());
                 return "node " + member.id() + ", which needs a new folder, is still a member";
             }

@@ -16,7 +16,6 @@ import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.Harm;
 import io.jangada.testkit.sim.HostEvent;
 import io.jangada.testkit.sim.world.Counts;
-import io.jangada.testkit.sim.world.GroupRecognition;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,11 +115,7 @@ public final class FurtherGroup {
      * leader and update its members before it gets a command, because a command would wake idle nodes.
      */
     public String reasonToWait() {
-        Membership current = world.checks().currentMembership();
-        List<GroupOnHost> running = running().stream()
-                .filter(node -> !GroupRecognition.needsReplacement(
-                        node.host().id(), statusOf(node).raft().currentMembership(), current))
-                .toList();
+        List<GroupOnHost> running = running();
         if (!hasHealthyMajority(running)) {
             return "";
         }

@@ -154,11 +154,6 @@ public final class SimNode {
         return last == null ? Membership.NONE : last.currentMembership();
     }
 
-    /** Returns the last membership that the node has reported, also after it has stopped. */
-    public Membership lastMembership() {
-        return watch.lastMembership();
-    }
-
     /** Starts the process with the data on the disk. */
     public void start() {
         if (process != null) {

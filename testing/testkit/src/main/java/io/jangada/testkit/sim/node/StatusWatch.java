@@ -16,7 +16,6 @@ final class StatusWatch {
     private final NodeId id;
     private final SimWorld world;
     private @Nullable RaftStatus last;
-    private Membership lastMembership = Membership.NONE;
     private boolean removed;
 
     StatusWatch(NodeId id, SimWorld world) {
@@ -28,10 +27,6 @@ final class StatusWatch {
     @Nullable
     RaftStatus last() {
         return last;
-    }
-
-    Membership lastMembership() {
-        return lastMembership;
     }
 
     /** Records that the process has stopped. */
@@ -56,7 +51,6 @@ final class StatusWatch {
         removed = status.removed();
         RaftStatus before = last;
         last = now;
-        lastMembership = now.currentMembership();
         if (before == null
                 || before.role() != now.role()
                 || before.term() != now.term()

@@ -1,12 +1,10 @@
 package io.jangada.node.bootstrap;
 
-import io.jangada.api.GroupId;
-import io.jangada.api.spi.MessageReceiver;
-import io.jangada.api.spi.Transport;
-import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -14,8 +12,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transport with the settings for the questions to other instances. The builder passes it to a node in place of the
- * transport, so that these settings need no public API.
+ * The settings and files that the builder gives to a node for its life cycle.
  *
  * @param hosted whether the node runs on a host, where many groups would ask the same address
  * @param peers the configured address of each id
@@ -23,32 +20,21 @@ import org.jspecify.annotations.Nullable;
  * @param recovery the {@link InstanceReport#recoveryCode} of the instance that continues without a quorum, or ""
  * @param seeder stores the initial state as a snapshot with these members; null for an empty group
  */
-public record SurveySetup(
-        Transport transport,
+public record InstanceSetup(
         InstanceSettings settings,
         boolean hosted,
         Map<NodeId, String> peers,
         UnaryOperator<String> reader,
         String recovery,
-        @Nullable Function<Membership, CompletableFuture<SnapshotMeta>> seeder)
-        implements Transport {
-    @Override
-    public void register(GroupId group, MessageReceiver receiver) {
-        transport.register(group, receiver);
-    }
+        @Nullable Function<Membership, CompletableFuture<SnapshotMeta>> seeder,
+        @Nullable Folder folder) {
+    /** The data folder. Its calls can block. */
+    public interface Folder {
+        String location();
 
-    @Override
-    public void send(GroupId group, Message message) {
-        transport.send(group, message);
-    }
+        List<String> list() throws IOException;
 
-    @Override
-    public void members(GroupId group, Membership membership) {
-        transport.members(group, membership);
-    }
-
-    @Override
-    public void close() {
-        transport.close();
+        /** Durably creates or deletes an empty file. */
+        void set(String name, boolean exists) throws IOException;
     }
 }

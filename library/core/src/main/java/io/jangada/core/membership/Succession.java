@@ -1,0 +1,37 @@
+package io.jangada.core.membership;
+
+import java.util.stream.LongStream;
+
+/**
+ * The identity of a group after a recovery. It is a fixed distance above the previous one, so it names its predecessor
+ * in a format that all releases read. Two random identities are this close with a probability of 1 in a billion.
+ */
+public final class Succession {
+    private static final long STEP = 1L << 28;
+    private static final int GENERATIONS = 32;
+
+    private Succession() {}
+
+    /**
+     * Returns the identity after a recovery.
+     *
+     * @param variant distinguishes recoveries of one group. With 0, {@link #predecessorsOf} has the old identity
+     */
+    public static long after(long identity, long variant) {
+        return identity + STEP + Math.floorMod(variant, STEP / GENERATIONS / 2);
+    }
+
+    /** Returns whether recoveries lead from the earlier identity to the later one. */
+    public static boolean follows(long later, long earlier) {
+        return later != 0 && later - earlier > STEP / 2 && later - earlier <= STEP * GENERATIONS;
+    }
+
+    /** Returns whether two identities are equal, or one follows the other. */
+    public static boolean areRelated(long one, long other) {
+        return one == other || follows(one, other) || follows(other, one);
+    }
+
+    public static LongStream predecessorsOf(long identity) {
+        return LongStream.rangeClosed(1, GENERATIONS).map(generations -> identity - generations * STEP);
+    }
+}

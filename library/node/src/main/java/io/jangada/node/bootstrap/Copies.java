@@ -1,0 +1,42 @@
+package io.jangada.node.bootstrap;
+
+import io.jangada.core.membership.Succession;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out from one round of answers whether the data folder of an instance is a copy. */
+public final class Copies {
+    private Copies() {}
+
+    /** Returns the reason for {@link InstanceLife#originalAnswered}, or null. */
+    public static @Nullable String findOriginal(InstanceReport own, Map<String, InstanceReport> answers) {
+        for (Map.Entry<String, InstanceReport> answer : answers.entrySet()) {
+            InstanceReport other = answer.getValue();
+            // If the original of this folder is down, the other copies and their originals still show a restore drill.
+            boolean copied = own.membersAt(answer.getKey()).contains(other.id())
+                    && (areTwins(own, other)
+                            || (own.isDisplaced()
+                                    && answers.values().stream().anyMatch(each -> areTwins(each, other))));
+            if (copied && !isRecoveredAlone(own, other)) {
+                return "its stop: its data folder is a copy, and the original of node " + other.id() + " runs at "
+                        + answer.getKey() + ". For a restore drill, start a new group from a backup, or use a network"
+                        + " that cannot reach the originals";
+            }
+        }
+        return null;
+    }
+
+    private static boolean areTwins(InstanceReport one, InstanceReport other) {
+        return one.hasFolderOf(other) && one.run() != other.run();
+    }
+
+    /** Such a copy is a group of its own, and connects to no original. */
+    private static boolean isRecoveredAlone(InstanceReport own, InstanceReport original) {
+        return Succession.follows(own.lineage().identity(), original.lineage().identity())
+                && own.members().members().stream()
+                        .noneMatch(node -> !node.equals(own.id())
+                                && own.members()
+                                        .infoOf(node)
+                                        .equals(original.members().infoOf(node)));
+    }
+}

@@ -1,0 +1,86 @@
+package io.jangada.node.compare;
+
+import io.jangada.api.StateComparison;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.disk.FolderMarks;
+import io.jangada.node.disk.FolderMarks.Mark;
+import java.util.List;
+
+/** Decides from the comparisons whether the state of this node may be trusted. Only for the thread of the loop. */
+public final class OwnVerdict {
+    /** After this many attempts without a result, a comparison counts as impossible. */
+    private static final int ATTEMPTS = 3;
+
+    private final FolderMarks marks;
+
+    /** The index from which a comparison counts for the readiness; -1 until this node has caught up. */
+    private long neededIndex = -1;
+
+    private long passedIndex = -1;
+    private long copiedIndex;
+    private int attempts;
+
+    OwnVerdict(FolderMarks marks) {
+        this.marks = marks;
+    }
+
+    /** Requests the comparison after a start. Further calls have no effect. */
+    public void caughtUp(long index) {
+        neededIndex = neededIndex < 0 ? index : neededIndex;
+    }
+
+    /** Returns whether that comparison has passed, or is impossible. */
+    public boolean hasPassed() {
+        return passedIndex >= neededIndex;
+    }
+
+    boolean isAwaited() {
+        return neededIndex >= 0 && (passedIndex < neededIndex || isOutvoted());
+    }
+
+    long neededIndex() {
+        return neededIndex;
+    }
+
+    boolean isOutvoted() {
+        return marks.has(Mark.OUTVOTED);
+    }
+
+    boolean isCopy() {
+        return marks.has(Mark.UNCHECKED);
+    }
+
+    void receivesSnapshot(long index) {
+        copiedIndex = index;
+        marks.set(Mark.UNCHECKED, true);
+    }
+
+    void impossible() {
+        passedIndex = Math.max(passedIndex, neededIndex);
+    }
+
+    void attemptEnded() {
+        if (++attempts >= ATTEMPTS) {
+            impossible();
+        }
+    }
+
+    void add(StateComparison result, DigestExchange exchange, Turn turn) {
+        boolean suspect = result.suspects().contains(turn.self());
+        if (result.decided() && result.equal().contains(turn.self())) {
+            marks.set(Mark.OUTVOTED, suspect);
+            marks.set(Mark.UNCHECKED, isCopy() && (suspect || result.index() <= copiedIndex));
+            passedIndex = suspect ? passedIndex : result.index();
+        }
+        if (exchange.isOutnumbered(turn)) {
+            // Copies stop no member. But a rollout must not continue while it is unclear which state is right.
+            attempts = 0;
+        } else if (!exchange.isOpen()) {
+            List<NodeId> silent = exchange.silent(turn);
+            boolean complete = suspect
+                    ? silent.stream().noneMatch(turn.members()::isVoter)
+                    : !silent.contains(turn.raft().status().leader());
+            passedIndex = complete ? result.index() : passedIndex;
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.jangada.node.disk;
+
+import static io.jangada.api.internal.GroupScope.inGroup;
+
+import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.node.request.Inbox;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The facts that a node keeps across restarts, as empty files in its data folder. Only for the thread of the loop. */
+public final class FolderMarks {
+    private static final Logger LOG = LoggerFactory.getLogger(FolderMarks.class);
+
+    /** The names of the files. */
+    public enum Mark {
+        /** A recovered group has replaced the group of this folder. */
+        REPLACED,
+
+        /** The state has differed from that of a majority. */
+        OUTVOTED,
+
+        /** The state is from a snapshot of another member, and no comparison has confirmed it. */
+        UNCHECKED,
+
+        /** The settings of an earlier start have removed this member. */
+        LEFT
+    }
+
+    private final Set<Mark> marks = EnumSet.noneOf(Mark.class);
+    private final InstanceSetup.@Nullable Folder folder;
+    private final BackgroundWorker worker;
+    private final Inbox<?> inbox;
+
+    /** Without a folder, the marks end with the node. */
+    public FolderMarks(@Nullable InstanceSetup setup, BackgroundWorker worker, Inbox<?> inbox) {
+        this.folder = setup == null ? null : setup.folder();
+        this.worker = worker;
+        this.inbox = inbox;
+        try {
+            List<String> names = folder == null ? List.of() : folder.list();
+            Arrays.stream(Mark.values())
+                    .filter(mark -> names.contains(mark.name()))
+                    .forEach(marks::add);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public boolean has(Mark mark) {
+        return marks.contains(mark);
+    }
+
+    /** Returns the words for a file in a message. */
+    public String describe(Object name) {
+        return "the file " + name + " in " + (folder == null ? "its data folder" : folder.location());
+    }
+
+    /** Changes a mark. The file is written before all later work of the {@link BackgroundWorker}. */
+    public void set(Mark mark, boolean value) {
+        if ((value ? marks.add(mark) : marks.remove(mark)) && folder != null) {
+            worker.submit(() -> {
+                try {
+                    folder.set(mark.name(), value);
+                } catch (IOException e) {
+                    LOG.warn(inGroup("cannot change {}, so a restart undoes that. Check the disk"), describe(mark), e);
+                }
+            });
+        }
+    }
+
+    /** Runs an action on the loop after the earlier changes are written. */
+    public void afterwards(Runnable action) {
+        if (folder == null) {
+            action.run();
+        } else {
+            worker.submit(() -> inbox.report(new Inbox.Task(action)));
+        }
+    }
+
+    /** Runs an action on the loop if an operator has created this file. */
+    public void ifExists(String name, Runnable action) {
+        worker.submit(() -> {
+            try {
+                if (folder != null && folder.list().contains(name)) {
+                    inbox.report(new Inbox.Task(action));
+                }
+            } catch (IOException e) {
+                LOG.debug(inGroup("cannot look for {}"), describe(name), e);
+            }
+        });
+    }
+}
