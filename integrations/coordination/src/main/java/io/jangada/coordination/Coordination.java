@@ -49,6 +49,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Coordination implements AutoCloseable {
     final Instance instance;
+
+    /** Null without a list of members. */
+    volatile @Nullable ListedRole role;
+
     private final String name;
     private final @Nullable RaftNode<?> node;
     private final boolean remote;
@@ -176,10 +180,13 @@ public final class Coordination implements AutoCloseable {
     public CoordinationStatus status() {
         GroupClient.Figures now = instance.client.figures();
         String problem = now.problem();
-        NodeStatus member = node == null ? null : node.status();
+        ListedRole listed = role;
+        problem = problem == null && listed != null ? listed.doubt : problem;
+        NodeStatus member =
+                node != null ? node.status() : node().map(RaftNode::status).orElse(null);
         if (member != null && member.failure() != null) {
             problem = "The node of this member has failed: " + member.failure();
-        } else if (member != null && member.waitingFor() != null) {
+        } else if (member != null && member.waitingFor() != null && listed != null) {
             problem = "This instance waits for " + member.waitingFor();
         } else if (problem != null && member != null && !member.rejectedBy().isNone()) {
             problem = "The data folder of this member is empty, but the group exists without it."
@@ -194,7 +201,7 @@ public final class Coordination implements AutoCloseable {
      * not close it.
      */
     public Optional<RaftNode<?>> node() {
-        return remote ? Optional.empty() : Optional.ofNullable(node);
+        return remote ? Optional.ofNullable(role).map(listed -> listed.node) : Optional.ofNullable(node);
     }
 
     /**

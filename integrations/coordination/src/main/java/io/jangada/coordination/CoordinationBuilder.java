@@ -74,6 +74,9 @@ public final class CoordinationBuilder {
     private Duration gracePeriod = Duration.ofSeconds(10);
     private @Nullable Duration newGroupWait;
 
+    /** Null until the settings of the node have run. */
+    private @Nullable Boolean nodeHasTls;
+
     CoordinationBuilder() {}
 
     /**
@@ -206,7 +209,9 @@ public final class CoordinationBuilder {
     }
 
     /**
-     * Starts the instance. Does not wait for the others, so they can start in any order.
+     * Starts the instance. Does not wait for a group, so the instances can start in any order. With a list, it waits
+     * for host names that could be its own. After 12 seconds, an instance without data continues as a remote client
+     * until they resolve.
      *
      * @throws IOException if the folder, a port or a TLS file cannot be used
      * @throws IllegalStateException if the settings are those of no kind of instance, or of two
@@ -222,56 +227,76 @@ public final class CoordinationBuilder {
         } else if (connects && clientAddress != null) {
             throw new IllegalStateException("Cannot serve clients on a remote client. Omit serveClients or connectTo");
         }
-        List<Consumer<Jangada<?>>> settings =
-                new ArrayList<>(alone ? List.of(CoordinationBuilder::inMemory) : nodeSettings);
-        List<String> remotes = servers;
-        String served = clientAddress;
-        if (members != null) {
-            String self = members.findSelf().orElse(null);
-            boolean isMember = self != null && members.addresses().contains(self);
-            boolean opensPorts = clientPortOffset != 0 && (clientTls != null || !nodeHasTls());
-            if (self == null) {
-                settings.clear();
-                if (directory != null && Files.exists(directory.resolve("IDENTITY"))) {
-                    LOG.warn(
-                            "{} has the data of a member, but this instance is not in the list. Check its address",
-                            directory);
-                }
-            } else {
-                // An instance whose address is removed is a client, and runs its node to leave the group.
-                MemberList own = members.self(self);
-                settings.add(node -> node.members(own));
-                served = !isMember ? null : served == null && opensPorts ? clientAddressOf(self) : served;
-            }
-            remotes = isMember ? List.of() : serversOf(members, opensPorts);
-        }
-        String name = instanceName != null ? instanceName : defaultName();
-        ClientTimes times = new ClientTimes(timeToLive, requestTimeout, gracePeriod);
         Deque<Runnable> parts = new ArrayDeque<>();
-        Runnable closeParts = () -> parts.forEach(Runnable::run);
         try {
-            ClientLoop loop = new ClientLoop();
-            parts.push(loop::close);
-            HeldQueries node = settings.isEmpty() ? null : startMember(settings, served, loop, parts);
-            GroupLink link =
-                    node == null || !remotes.isEmpty() ? connect(remotes, times) : new MemberLink(node, times, loop);
-            parts.push(link::close);
-            Coordination started =
-                    new Coordination(name, times, link, loop, node == null ? null : node.plain(), closeParts);
-            if (node != null && directory != null) {
-                started.instance.client.keepWritesIn(directory.resolve("repeated-writes"));
-            }
-            return started;
+            return start(parts);
         } catch (Throwable e) {
-            closeParts.run();
+            parts.forEach(Runnable::run);
             throw e;
         }
     }
 
-    private boolean nodeHasTls() {
-        Jangada<?> trial = Jangada.builder(new Witness<>());
-        nodeSettings.forEach(setting -> setting.accept(trial));
-        return trial.hasTls();
+    private Coordination start(Deque<Runnable> parts) throws IOException {
+        ClientLoop loop = new ClientLoop();
+        parts.push(loop::close);
+        nodeHasTls = null;
+        ListedRole role = members == null ? null : new ListedRole(members);
+        String self = null;
+        if (role != null) {
+            parts.push(role::close);
+            boolean hasData = directory != null && Files.exists(directory.resolve("IDENTITY"));
+            self = role.awaitSelf(() -> !hasData && (!servers.isEmpty() || opensPorts()));
+            if (self == null && hasData) {
+                LOG.warn(
+                        "{} has the data of a member, but this instance is not in the list. Check its address",
+                        directory);
+            }
+        }
+        // An instance whose address is removed is a client, and runs its node to leave the group.
+        HeldQueries node =
+                self != null || (members == null && servers.isEmpty()) ? startMember(self, loop, parts) : null;
+        List<String> remotes =
+                members == null ? servers : isListed(self) ? List.of() : serversOf(members, opensPorts());
+        ClientTimes times = new ClientTimes(timeToLive, requestTimeout, gracePeriod);
+        GroupLink link =
+                node == null || !remotes.isEmpty() ? connect(remotes, times) : new MemberLink(node, times, loop);
+        parts.push(link::close);
+        String name = instanceName != null ? instanceName : defaultName();
+        Coordination started = new Coordination(
+                name, times, link, loop, node == null ? null : node.plain(), () -> parts.forEach(Runnable::run));
+        started.role = role;
+        if (node != null && directory != null) {
+            started.instance.client.keepWritesIn(directory.resolve("repeated-writes"));
+        } else if (node == null && role != null) {
+            role.watch(started.instance, (own, opened) -> startMember(own, loop, opened)
+                    .plain());
+        }
+        return started;
+    }
+
+    private boolean isListed(@Nullable String self) {
+        return members != null && self != null && members.addresses().contains(self);
+    }
+
+    private boolean opensPorts() {
+        if (clientPortOffset != 0 && clientTls == null && nodeHasTls == null) {
+            // A client has no node, but the same settings as the members.
+            configure(Jangada.builder(new Witness<>()));
+        }
+        return clientPortOffset != 0 && (clientTls != null || Boolean.FALSE.equals(nodeHasTls));
+    }
+
+    private void configure(Jangada<?> node) {
+        nodeSettings.forEach(setting -> setting.accept(node));
+        nodeHasTls = node.hasTls();
+    }
+
+    /** Returns the address at which a node accepts remote clients, or null. */
+    private @Nullable String servedAt(@Nullable String self) {
+        if (self == null) {
+            return clientAddress;
+        }
+        return !isListed(self) ? null : clientAddress == null && opensPorts() ? clientAddressOf(self) : clientAddress;
     }
 
     private List<String> serversOf(MemberList list, boolean opensPorts) {
@@ -296,11 +321,21 @@ public final class CoordinationBuilder {
         return member.substring(0, colon + 1) + port;
     }
 
-    private HeldQueries startMember(
-            List<Consumer<Jangada<?>>> settings, @Nullable String served, ClientLoop loop, Deque<Runnable> parts)
-            throws IOException {
-        HeldQueries node = startNode(settings, loop, started -> waitOf(started, served));
+    private HeldQueries startMember(@Nullable String self, ClientLoop loop, Deque<Runnable> parts) throws IOException {
+        Consumer<Jangada<?>> settings = builder -> {
+            configure(builder);
+            if (members != null && self != null) {
+                builder.members(members.self(self));
+            }
+            // Wrong settings must fail before the node has started.
+            String unused = servedAt(self);
+        };
+        HeldQueries node = startNode(
+                List.of(alone ? CoordinationBuilder::inMemory : settings),
+                loop,
+                started -> waitOf(started, servedAt(self)));
         parts.push(node::close);
+        String served = servedAt(self);
         if (served != null) {
             RemoteServer.Builder<GroupAnswer> server =
                     RemoteServer.builder(node, GroupAnswer.CODEC).group(GROUP).queries(node::answer);

@@ -22,6 +22,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -161,5 +163,42 @@ final class ListedGroupTest {
 
         assertThat(nextId(start(instance(0, list(1)).clientPortOffset(0)))).isOne();
         assertNoClientPort();
+    }
+
+    @Test
+    void aClientAtTheAddressOfAVoterIsNotReadyUntilThatIsRemoved() throws Exception {
+        Coordination first = start(instance(0, list(3)));
+        start(instance(1, list(3)));
+        try (Coordination third = start(instance(2, list(3)))) {
+            nextId(third);
+        }
+        Coordination client = start(instance(2, list(2)));
+        Eventually.until(() -> String.valueOf(client.status().problem()).contains("has a voter at " + address(2)));
+        first.close();
+        start(instance(0, list(2).removing(List.of(address(2)))));
+        assertThat(nextId(client)).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("slow")
+    void aRecoveryNeedsNoRestartAndEndsAllLeases() throws Exception {
+        Coordination survivor = start(instance(0, list(2)));
+        Coordination lost =
+                start(instance(1, list(2)).requestTimeout(Duration.ofSeconds(1)).gracePeriod(Duration.ZERO));
+        nextId(survivor);
+        lost.lock("orders").lock();
+        assertThat(survivor.claims("lock/")).hasSize(1);
+        lost.node().orElseThrow().close();
+        Matcher file = Pattern.compile("RECOVER-\\w+").matcher("");
+        Eventually.until(
+                () -> file.reset(String.valueOf(status(survivor).waitingFor())).find());
+        Files.createFile(folder.resolve("data0").resolve(file.group()));
+        Eventually.until(() -> status(survivor).ready());
+
+        assertThat(survivor.claims("lock/")).isEmpty();
+        assertThat(survivor.counter("ids").get()).isOne();
+        assertThat(survivor.lock("orders").tryLock())
+                .as("the previous holder can still be valid")
+                .isFalse();
     }
 }

@@ -6,9 +6,11 @@ import io.jangada.api.ReadLevel;
 import io.jangada.coordination.state.CoordinationState;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
+import io.jangada.core.model.Membership;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionReply;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -56,6 +58,14 @@ public final class HeldQueries extends ForwardingNode<SessionReply<GroupAnswer>>
     }
 
     GroupAnswer answer(GroupRequest query) {
+        if (query instanceof GroupRequest.GetVoters) {
+            Membership members = status().raft().currentMembership();
+            List<GroupAnswer.Row> rows = members.members().stream()
+                    .filter(members::isVoter)
+                    .map(voter -> new GroupAnswer.Row(members.infoOf(voter).address(), null, 0, 0))
+                    .toList();
+            return new GroupAnswer(GroupAnswer.Status.DONE, 0, null, rows);
+        }
         GroupAnswer answer = query instanceof GroupRequest.GetNewGroupWait
                 ? newGroup.answer(state, clock.nanoTime())
                 : state.query(query);

@@ -183,7 +183,10 @@ final class LeaseKeeper {
     }
 
     void gone(OwnerLease lease) {
-        end(lease, "The group has ended the lease: its time to live has passed, or a backup was restored");
+        end(
+                lease,
+                "The group has ended the lease: its time to live has passed, a backup was restored, or a"
+ + " quorum was lost");
     }
 
     /** Ends the current lease here and in the group. The future completes after the attempt to tell the group. */

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
  * member counts it from its first linearizable answer. It is not replicated, so all releases apply a log equally.
  */
 public final class NewGroupWait {
-    /** Records the end of the wait in a group that uses no locks. The counters of users have other prefixes. */
-    static final GroupRequest.Swap END = new GroupRequest.Swap("group/waited", 0, 1);
+    /** Records the end of the wait in a group that uses no locks. */
+    static final GroupRequest.Swap END = new GroupRequest.Swap(CoordinationState.WAITED, 0, 1);
 
     private final boolean followsLeases;
     private long millis;
+    private long countedRecovery;
     private @Nullable Long startNanos;
 
     /** @param followsLeases whether an instance with a longer time to live extends the wait */
@@ -27,11 +28,12 @@ public final class NewGroupWait {
 
     /** Call it on the thread that applies commands. */
     GroupAnswer answer(CoordinationState state, long nowNanos) {
-        if (state.hasGranted()
-                || state.query(new GroupRequest.GetCount(END.counter())).number() != 0) {
+        long recovery = state.count(CoordinationState.RECOVERED);
+        if ((state.hasGranted() && recovery == 0) || state.count(END.counter()) != 0) {
             return new GroupAnswer(GroupAnswer.Status.DONE, 0, null, List.of());
         }
-        startNanos = startNanos == null ? nowNanos : startNanos;
+        startNanos = startNanos == null || recovery != countedRecovery ? nowNanos : startNanos;
+        countedRecovery = recovery;
         millis = Math.max(millis, followsLeases ? state.longestTimeToLiveMillis() : 0);
         long restMillis = Math.max(0, millis - (nowNanos - startNanos) / 1_000_000);
         return new GroupAnswer(GroupAnswer.Status.WAITING, restMillis, null, List.of());

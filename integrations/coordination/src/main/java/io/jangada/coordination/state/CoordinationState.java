@@ -31,6 +31,12 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
     /** The limits are part of the state, so they must never change. */
     private static final SessionLimits SESSIONS = new SessionLimits(600_000, 100_000, 16_384, 64L << 20);
 
+    /** A counter that records the end of the wait of a new or recovered group. Users' counters have other prefixes. */
+    public static final String WAITED = "group/waited";
+
+    /** A counter with the index of the latest recovery. */
+    public static final String RECOVERED = "group/recovered";
+
     private static final int SNAPSHOT_FORMAT = 0x4A434F31;
     private static final long TOKENS_PER_MILLI = 1_000;
 
@@ -180,7 +186,7 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         maps.removeOwned(owner);
     }
 
-    private long count(String counter) {
+    public long count(String counter) {
         return counters.getOrDefault(counter, 0L);
     }
 
@@ -356,18 +362,27 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         claims.read(in);
         maps = newMaps();
         maps.read(in);
+        // Only a backup is restored at another index than its own.
         if (takenAtIndex != snapshotIndex) {
-            leaveBackup();
+            endAllLeases();
         }
         changes.reset(index);
         wakeups.wakeAll();
     }
 
+    @Override
+    public void groupRecovered(long entryIndex, long term) {
+        index = entryIndex;
+        counters.remove(WAITED);
+        counters.put(RECOVERED, entryIndex);
+        endAllLeases();
+    }
+
     /**
-     * Only a backup is restored at another index than its own. It has claims that were released since, and lacks
-     * holders that are still valid. So all owners end, and no claim is granted until those holders have noticed.
+     * A state that has gone back has claims that were released since, and lacks holders that are still valid. So all
+     * owners end, and no claim is granted until those holders have noticed.
      */
-    private void leaveBackup() {
+    private void endAllLeases() {
         claims.suspend();
         long longest = afterRestore == null ? StateLimits.LEAST_TIME_TO_LIVE_MILLIS : afterRestore.totalMillis;
         for (long id : List.copyOf(owners.keySet())) {

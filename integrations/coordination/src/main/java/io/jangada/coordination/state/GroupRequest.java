@@ -216,6 +216,14 @@ public sealed interface GroupRequest {
         }
     }
 
+    /** A query for the addresses of the voters, as the names of rows. Members before 0.6.0 reject it. */
+    record GetVoters() implements GroupRequest {
+        @Override
+        public void writeTo(DataOutputStream out) throws IOException {
+            out.writeByte(16);
+        }
+    }
+
     static GroupRequest decode(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         GroupRequest request = read(in);
@@ -259,6 +267,7 @@ public sealed interface GroupRequest {
             case 13 -> new AwaitGrants(in.readLong(), in.readLong(), in.readInt());
             case 14 -> new AwaitChanges(WireText.readName(in), in.readLong(), in.readInt());
             case 15 -> new GetNewGroupWait();
+            case 16 -> new GetVoters();
             default -> throw new IOException("the code " + code + " is unknown");
         };
     }
