@@ -30,6 +30,9 @@ public class Boot {
                 "--management.endpoint.health.show-details=always")) {
             RaftNode<?> node = application.getBean(RaftNode.class);
             Checks.contains(node.propose(new byte[3]).get(), "3 bytes");
+            while (!node.status().ready()) {
+                Thread.sleep(10);
+            }
             if (Boolean.getBoolean("actuator")) {
                 int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
                 URI actuator = URI.create("http://127.0.0.1:" + port + "/actuator/");

@@ -13,6 +13,11 @@ record StatusGauges(RaftNode<?> node) {
     void registerWith(TaggedRegistry registry) {
         Tags none = Tags.empty();
         registry.gauge("jangada.running", none, "1 if the node runs, else 0", () -> flag(runs()));
+        registry.gauge(
+                "jangada.ready",
+                none,
+                "1 if the next member may be stopped, else 0",
+                () -> flag(node.status().ready()));
         registry.gauge("jangada.leader", none, "1 if the node is the leader, else 0", () -> flag(leads()));
         registry.seconds(
                 "jangada.leader.contact", none, "Time since the last message of a leader", this::contactSeconds);

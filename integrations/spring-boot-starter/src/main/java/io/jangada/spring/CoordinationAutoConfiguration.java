@@ -156,6 +156,12 @@ final class CoordinationAutoConfiguration {
                 coordination, !beans.containsBean("jangadaMetrics") && !beans.containsBean("jangadaHostMetrics"));
     }
 
+    @Bean
+    @ConditionalOnProperty(NodeLiveness.PROPERTY)
+    NodeLiveness jangadaCoordinationLiveness(Coordination coordination) {
+        return new NodeLiveness(coordination.node());
+    }
+
     /** An instance without a lease gets no locks. A member also reports the problems of its node. */
     static NodeHealth health(Coordination coordination) {
         CoordinationStatus status = coordination.status();

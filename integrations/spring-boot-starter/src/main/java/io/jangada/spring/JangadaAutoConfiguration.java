@@ -10,8 +10,10 @@ import io.jangada.micrometer.HostMetrics;
 import io.jangada.micrometer.JangadaMetrics;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -21,6 +23,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Starts a {@link RaftNode} for the {@link StateMachine} bean of an application, with the properties {@code jangada.*}.
@@ -37,6 +40,11 @@ public final class JangadaAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @EnableConfigurationProperties({JangadaProperties.class, GroupProperties.class})
     static final class Binding {}
+
+    @Bean
+    static BeanFactoryPostProcessor jangadaPropertyNames(ConfigurableEnvironment environment) {
+        return beans -> new PropertyNames(environment).check();
+    }
 
     /** The other members need this one, even if no bean does. */
     @Bean
@@ -99,7 +107,7 @@ public final class JangadaAutoConfiguration {
     @ConditionalOnSingleCandidate(RaftHost.class)
     @ConditionalOnMissingBean(RaftNode.class)
     NodeHealth.Source jangadaHostHealth(RaftHost host) {
-        return () -> NodeHealth.of(host.status(), host.groups().size());
+        return () -> NodeHealth.of(host);
     }
 
     @Bean
@@ -114,5 +122,12 @@ public final class JangadaAutoConfiguration {
     @ConditionalOnMissingBean
     JangadaMetrics jangadaMetrics(RaftNode<?> node) {
         return new JangadaMetrics(node);
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(RaftNode.class)
+    @ConditionalOnProperty(NodeLiveness.PROPERTY)
+    NodeLiveness jangadaLiveness(RaftNode<?> node) {
+        return new NodeLiveness(Optional.of(node));
     }
 }

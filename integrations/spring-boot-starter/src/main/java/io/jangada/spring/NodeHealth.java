@@ -1,9 +1,13 @@
 package io.jangada.spring;
 
+import io.jangada.RaftHost;
+import io.jangada.api.GroupId;
 import io.jangada.api.HostStatus;
 import io.jangada.api.NodeStatus;
+import io.jangada.api.StateComparison;
 import io.jangada.core.RaftStatus;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -18,8 +22,23 @@ record NodeHealth(String status, Map<String, Object> details) {
         NodeHealth current();
     }
 
+    static NodeHealth of(RaftHost host) {
+        NodeHealth health = of(host.status(), host.groups().size());
+        List<GroupId> unready = host.unreadyGroups();
+        if (unready.isEmpty() || !health.status.equals("UP")) {
+            return health;
+        }
+        Map<String, Object> details = new LinkedHashMap<>(health.details);
+        details.put(
+                "reason",
+                unready.size() + " groups have not been ready since the start, such as group " + unready.get(0)
+                        + ". If that lasts, check the log");
+        return new NodeHealth("DOWN", details);
+    }
+
     static NodeHealth of(HostStatus status, int stored) {
         return status.divergences().entrySet().stream()
+                .filter(each -> each.getValue().decided())
                 .findFirst()
                 .map(first -> down("In group " + first.getKey() + ", " + first.getValue() + ". Diverged groups: "
                         + status.divergences().size()))
@@ -45,22 +64,24 @@ record NodeHealth(String status, Map<String, Object> details) {
         RaftStatus raft = status.raft();
         NodeHealth verdict = verdict(status);
         Map<String, Object> details = new LinkedHashMap<>(verdict.details);
-        details.put("node", Long.toUnsignedString(raft.self().value()));
+        details.put("node", raft.self().toString());
         details.put("role", raft.role().name());
-        details.put(
-                "leader",
-                raft.leader().isNone()
-                        ? "none"
-                        : Long.toUnsignedString(raft.leader().value()));
+        details.put("leader", raft.leader().isNone() ? "none" : raft.leader().toString());
         details.put("term", raft.term());
         details.put("commitIndex", raft.commitIndex());
         details.put("appliedIndex", status.appliedIndex());
         details.put("diskSpace", status.disk().space().level().name());
+        if (status.divergence() != null) {
+            details.put("divergence", String.valueOf(status.divergence()));
+        }
         return new NodeHealth(verdict.status, details);
     }
 
     private static NodeHealth verdict(NodeStatus status) {
-        if (status.isSuspect(status.raft().self())) {
+        StateComparison divergence = status.divergence();
+        if (divergence != null
+                && divergence.decided()
+                && status.isSuspect(status.raft().self())) {
             return down("The replicas have diverged: " + status.divergence());
         } else if (status.health() == NodeStatus.Health.FAILED) {
             return down("The node has failed. Remove the cause and restart it: " + status.failure());

@@ -190,7 +190,9 @@ class CoordinationStarterTest {
                                 + member.getBean(Report.class).runsAfterSomeRounds())
                         .isOne();
                 member.getBean(Coordination.class).lock("a").lock();
-                assertThat(health(member).getStatus()).isEqualTo(Status.UP);
+                while (!health(member).getStatus().equals(Status.UP)) {
+Thread.sleep(5);
+}
                 assertThat(health(member).getDetails())
                         .containsEntry("holding", 1L)
                         .containsEntry("role", "LEADER");

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
 import io.jangada.coordination.Coordination;
 import io.jangada.ports.FreePorts;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -126,6 +129,23 @@ class ListedStarterTest {
         }
         try (var moved = replicated(second, second).run(sameFolder, "--jangada-group.moved=true")) {
             assertThat(count(moved)).isEqualTo("3");
+        }
+    }
+
+    @Test
+    void aFailedNodeFailsTheLivenessProbe() throws Exception {
+        String own = FreePorts.addresses(1).get(0);
+        StateMachine<String> broken = (index, term, command) -> {
+            throw new IllegalStateException("a bug");
+        };
+        try (var running = application(CoordinationStarterTest.Plain.class, own, own)
+                .initializers(context -> context.getBeanFactory().registerSingleton("broken", broken))
+                .run("--jangada-coordination.enabled=false", "--management.health.jangada.liveness=true")) {
+            ApplicationAvailability probes = running.getBean(ApplicationAvailability.class);
+            assertThat(probes.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+            RaftNode<?> node = running.getBean(RaftNode.class);
+            node.propose(new byte[1]);
+            await(running, health -> probes.getLivenessState() == LivenessState.BROKEN);
         }
     }
 }

@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeHealthTest {
     private static final RaftStatus FOLLOWER = new RaftStatus(
@@ -55,7 +57,7 @@ class NodeHealthTest {
         NodeStatus.Health running = NodeStatus.Health.RUNNING;
         DiskStatus stalled = new DiskStatus(StorageSpace.UNLIMITED, new DiskStall(1, 1));
         DiskStatus full = new DiskStatus(new StorageSpace("d", 0, 1 << 20, SpaceLevel.EXHAUSTED), DiskStall.NONE);
-        assertThat(health(running, DiskStatus.WELL, false)).contains("UP", "leader=12");
+        assertThat(health(running, DiskStatus.WELL, false)).contains("UP", "leader=c");
         assertThat(health(running, stalled, false)).contains("DOWN", "does not respond");
         assertThat(health(running, full, false)).contains("DOWN", "full");
         assertThat(health(running, DiskStatus.WELL, true)).contains("OUT_OF_SERVICE", "removed");
@@ -63,10 +65,11 @@ class NodeHealthTest {
         assertThat(health(NodeStatus.Health.FAILED, DiskStatus.WELL, false)).contains("DOWN", "fsync");
     }
 
-    @Test
-    void aSuspectAndItsHostAreDownAndNameTheMembers() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyAnOutvotedReplicaAndItsHostAreDown(boolean decided) {
         var found =
-                new StateComparison(9, List.of(NodeId.of(1)), List.of(NodeId.of(1), NodeId.of(2)), false, List.of());
+                new StateComparison(9, List.of(NodeId.of(1)), List.of(NodeId.of(1), NodeId.of(2)), decided, List.of());
         var node = new NodeStatus(
                 NodeStatus.Health.RUNNING, FOLLOWER, 9, null, DiskStatus.WELL, false, NodeId.NONE, null, found);
         var host = new HostStatus(
@@ -75,7 +78,7 @@ class NodeHealthTest {
                 new HostStatus.Traffic(0, 0, 0),
                 new HostStatus.Log(0, 0, 0),
                 Map.of(new GroupId(7), found));
-        assertThat(NodeHealth.of(node).toString()).contains("DOWN", "[1, 2]");
-        assertThat(NodeHealth.of(host, 2).toString()).contains("DOWN", "group 7", "[1, 2]");
+        assertThat(NodeHealth.of(node).toString()).contains(decided ? "DOWN" : "UP", "[1, 2]");
+        assertThat(NodeHealth.of(host, 2).toString()).containsPattern(decided ? "DOWN.*group 7.*1, 2" : "UP");
     }
 }

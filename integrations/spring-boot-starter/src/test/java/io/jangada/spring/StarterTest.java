@@ -1,5 +1,6 @@
 package io.jangada.spring;
 
+import java.util.concurrent.locks.LockSupport;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -159,9 +160,7 @@ class StarterTest {
         List<CompletableFuture<String>> open = new ArrayList<>();
         try (var application = start(Tickets.class)) {
             Tickets tickets = application.getBean(Tickets.class);
-            assertThat(tickets.next().join()).isEqualTo("1");
-            assertThat(health(application).getStatus()).isEqualTo(Status.UP);
-            assertThat(health(application).getDetails()).containsEntry("role", "LEADER");
+            assertThat(tickets.next().join()).isEqualTo("1"); awaitUp(application); assertThat(health(application).getDetails()).containsEntry("role", "LEADER");
             assertThat(application
                             .getBean(MeterRegistry.class)
                             .get("jangada.members")
@@ -238,4 +237,11 @@ class StarterTest {
                 .rootCause()
                 .hasMessageContaining("jangada.tsl.key");
     }
+
+private static void awaitUp(ConfigurableApplicationContext application) {
+while (!health(application).getStatus().equals(Status.UP)) {
+assertThat(Thread.interrupted()).as("timed out with %s", health(application)).isFalse();
+LockSupport.parkNanos(5_000_000);
+}
+}
 }

@@ -57,12 +57,13 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
                 .thenCompose(current -> new Polling(requests.clock(), timers.get())
                         .until(() -> features.isAvailable(ClusterFeature.LEASES), LEASES_TIMEOUT))
                 .thenRun(() -> {
+                    new DivergenceCheck(
+                                    backend, timers.get(), backend.readPool().wholeStore())
+                            .begin()
+                            .thenRun(backend.rebuild()::compared);
                     ready.run();
                     new AlarmUpkeep(backend, timers.get(), reclaimer::setQuotaExceeded, endStreams).begin();
                     new FormatUpgrade(backend.store(), features).begin(timers.get());
-                    new DivergenceCheck(
-                                    backend, timers.get(), backend.readPool().wholeStore())
-                            .begin();
                     new MemberAnnouncement(backend, timers.get(), address, new MovedMembers(config)).begin();
                 });
     }

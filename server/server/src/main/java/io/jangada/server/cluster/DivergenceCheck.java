@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -63,6 +64,12 @@ public final class DivergenceCheck {
 
     private volatile @Nullable OwnHash own;
 
+    /** Completes when this member has been compared after its start, or if that is impossible. */
+    private final CompletableFuture<Void> first = new CompletableFuture<>();
+
+    private long startIndex;
+    private int pausesSinceStart;
+
     private record OwnHash(long mark, StoreHashes.OfPart part) {}
 
     /** Creates the check. The executor computes the hashes, which takes up to some hundred milliseconds. */
@@ -75,9 +82,22 @@ public final class DivergenceCheck {
         this.hashing = hashing;
     }
 
-    /** Starts the checks on the timer's thread. */
-    public void begin() {
+    /** Starts the checks on the timer's thread. The future completes after the first comparison. */
+    public CompletableFuture<Void> begin() {
         RegularCheck.begin(timer, PAUSE, "compare the keys of the members", this::check);
+        startIndex = store.lastApplied();
+        if (canCompare() && store.revision() > 1) {
+            StateMark mark = store.newestMark();
+            propose(new StateMarkRequest(mark == null ? Bytes.EMPTY : mark.from(), BYTES_PER_MARK));
+        } else {
+            first.complete(null);
+        }
+        return first;
+    }
+
+    private boolean canCompare() {
+        return clusterView.features().isAvailable(ClusterFeature.STATE_MARKS)
+                && clusterView.currentMembership().members().size() > 1;
     }
 
     void check() {
@@ -89,12 +109,12 @@ public final class DivergenceCheck {
             }
             compare(mark);
         }
-        Membership members = clusterView.currentMembership();
+        if (!first.isDone() && ++pausesSinceStart > PAUSES_BETWEEN_MARKS + PAUSES_BEFORE_FIRST_MARK) {
+            first.complete(null);
+        }
         if (!node.status().raft().leads()) {
             pausesToMark = PAUSES_BEFORE_FIRST_MARK;
-        } else if (--pausesToMark <= 0
-                && clusterView.features().isAvailable(ClusterFeature.STATE_MARKS)
-                && members.members().size() > 1) {
+        } else if (--pausesToMark <= 0 && canCompare()) {
             pausesToMark = PAUSES_BETWEEN_MARKS;
             propose(new StateMarkRequest(nextKey(mark), BYTES_PER_MARK));
         }
@@ -151,6 +171,8 @@ public final class DivergenceCheck {
         } else if (agreed != mine.part().hash()) {
             reportedMark = mark.index();
             raise(describe(mark, mine.part().next()));
+        } else if (mark.index() > startIndex) {
+            first.complete(null);
         }
     }
 

@@ -42,6 +42,7 @@ public final class Rebuild {
 
     private volatile long neededIndex;
     private volatile boolean current;
+    private volatile boolean awaitsComparison;
 
     /**
      * Creates the state of a node that has just started.
@@ -61,6 +62,7 @@ public final class Rebuild {
 
     /** Returns a future that completes when the store is {@link State#CURRENT}. Call this once. */
     public CompletableFuture<Void> begin(ScheduledExecutorService timer) {
+        awaitsComparison = true;
         Future<?> checks =
                 timer.scheduleWithFixedDelay(this::recordReplay, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return requests.urgentBarrier(requests.deadlineAfter(Duration.ofDays(365)), timer)
@@ -105,5 +107,14 @@ public final class Rebuild {
 
     public boolean mayAnswer() {
         return state() != State.REBUILDING;
+    }
+
+    public void compared() {
+        awaitsComparison = false;
+    }
+
+    /** Returns whether a rollout must still wait, because the keys have not been compared since the start. */
+    public boolean awaitsComparison() {
+        return awaitsComparison;
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.server.observe;
 
 import io.jangada.core.model.Damage;
 import io.jangada.server.api.call.Backend;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
 import io.jangada.server.net.ServerError;
@@ -105,6 +106,9 @@ final class HealthProbes {
         }
         if (backend.damage().found().isPresent()) {
             return failed(ServerError.DAMAGED.text());
+        }
+        if (backend.rebuild().awaitsComparison() && backend.rebuild().state() == Rebuild.State.CURRENT) {
+            return failed("this member still compares its keys with those of the others");
         }
         Damage damage = backend.node().status().raft().damage();
         return damage.hasGap()
