@@ -1,6 +1,5 @@
 package io.jangada;
 
-import io.jangada.MemberList;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.NodeStatus;

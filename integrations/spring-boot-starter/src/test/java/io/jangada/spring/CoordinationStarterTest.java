@@ -191,8 +191,8 @@ class CoordinationStarterTest {
                         .isOne();
                 member.getBean(Coordination.class).lock("a").lock();
                 while (!health(member).getStatus().equals(Status.UP)) {
-Thread.sleep(5);
-}
+                    Thread.sleep(5);
+                }
                 assertThat(health(member).getDetails())
                         .containsEntry("holding", 1L)
                         .containsEntry("role", "LEADER");

@@ -1,6 +1,5 @@
 package io.jangada.spring;
 
-import java.util.concurrent.locks.LockSupport;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,7 +160,9 @@ class StarterTest {
         List<CompletableFuture<String>> open = new ArrayList<>();
         try (var application = start(Tickets.class)) {
             Tickets tickets = application.getBean(Tickets.class);
-            assertThat(tickets.next().join()).isEqualTo("1"); awaitUp(application); assertThat(health(application).getDetails()).containsEntry("role", "LEADER");
+            assertThat(tickets.next().join()).isEqualTo("1");
+            awaitUp(application);
+            assertThat(health(application).getDetails()).containsEntry("role", "LEADER");
             assertThat(application
                             .getBean(MeterRegistry.class)
                             .get("jangada.members")
@@ -238,10 +240,12 @@ class StarterTest {
                 .hasMessageContaining("jangada.tsl.key");
     }
 
-private static void awaitUp(ConfigurableApplicationContext application) {
-while (!health(application).getStatus().equals(Status.UP)) {
-assertThat(Thread.interrupted()).as("timed out with %s", health(application)).isFalse();
-LockSupport.parkNanos(5_000_000);
-}
-}
+    private static void awaitUp(ConfigurableApplicationContext application) {
+        while (!health(application).getStatus().equals(Status.UP)) {
+            assertThat(Thread.interrupted())
+                    .as("timed out with %s", health(application))
+                    .isFalse();
+            LockSupport.parkNanos(5_000_000);
+        }
+    }
 }

@@ -92,21 +92,21 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final ReplicaChecks checks;
     private final CallbackExecutor callbacks;
 
-private LocalNode(NodeWiring<R> parts) {
-this.config = parts.config;
-this.clock = parts.clock;
-this.inbox = parts.inbox;
-this.observers = parts.observers;
-this.meters = parts.meters;
-this.applier = parts.applier;
-this.loop = parts.loop;
-this.lifecycle = parts.lifecycle;
-this.writer = parts.writer;
-this.checks = parts.checks;
-this.callbacks = parts.callbacks;
-this.exit = new LeaderExit(this, clock);
-parts.background.onSnapshotUnreadable(this::takeSnapshot);
-}
+    private LocalNode(NodeWiring<R> parts) {
+        this.config = parts.config;
+        this.clock = parts.clock;
+        this.inbox = parts.inbox;
+        this.observers = parts.observers;
+        this.meters = parts.meters;
+        this.applier = parts.applier;
+        this.loop = parts.loop;
+        this.lifecycle = parts.lifecycle;
+        this.writer = parts.writer;
+        this.checks = parts.checks;
+        this.callbacks = parts.callbacks;
+        this.exit = new LeaderExit(this, clock);
+        parts.background.onSnapshotUnreadable(this::takeSnapshot);
+    }
 
     /**
      * Creates a node from the state that its storage has recovered, and registers it with the transport. The node does
@@ -114,7 +114,8 @@ parts.background.onSnapshotUnreadable(this::takeSnapshot);
      *
      * @param seed the seed for random timeouts; must differ between nodes and between runs
      */
-    public static <R extends @Nullable Object> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
+    public static <R extends @Nullable Object> LocalNode<R> assemble(
+            NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         return assemble(config, ports, stateMachine, seed, null);
     }
 

@@ -1,6 +1,5 @@
 package io.jangada.node;
 
-
 import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;
 import io.jangada.api.spi.Clock;
@@ -58,7 +57,11 @@ final class NodeWiring<R extends @Nullable Object> {
     final CallbackExecutor callbacks;
 
     NodeWiring(
-            NodeConfig given, LocalNode.Ports ports, StateMachine<R> stateMachine, long seed, @Nullable InstanceSetup setup) {
+            NodeConfig given,
+            LocalNode.Ports ports,
+            StateMachine<R> stateMachine,
+            long seed,
+            @Nullable InstanceSetup setup) {
         NodeConfig initial = given.withRaft(given.raft().withFreesSpace(UserCalls.freesSpace(stateMachine)));
         Transport transport = ports.transport();
         GroupTransport host = transport instanceof GroupTransport shared ? shared : null;
@@ -112,5 +115,4 @@ final class NodeWiring<R extends @Nullable Object> {
         this.writer = new InboxWriter<>(config, inbox, parts, lifecycle);
         executor.connectToMembers();
     }
-
 }

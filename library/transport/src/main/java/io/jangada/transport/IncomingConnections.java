@@ -1,6 +1,5 @@
 package io.jangada.transport;
 
-import io.jangada.core.step.Refusal;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;

@@ -186,7 +186,7 @@ final class LeaseKeeper {
         end(
                 lease,
                 "The group has ended the lease: its time to live has passed, a backup was restored, or a"
- + " quorum was lost");
+                        + " quorum was lost");
     }
 
     /** Ends the current lease here and in the group. The future completes after the attempt to tell the group. */

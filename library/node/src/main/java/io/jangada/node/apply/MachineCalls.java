@@ -175,7 +175,10 @@ final class MachineCalls<R> {
         if (entry.type() == EntryType.MEMBERSHIP) {
             Membership membership = MembershipCodec.decode(entry.payload());
             if (Succession.follows(membership.identity(), restorer.trigger.identityBefore(entry.index()))) {
-                call("StateMachine.groupRecovered", entry, () -> stateMachine.groupRecovered(entry.index(), entry.term()));
+                call(
+                        "StateMachine.groupRecovered",
+                        entry,
+                        () -> stateMachine.groupRecovered(entry.index(), entry.term()));
             }
             call(
                     "StateMachine.membershipApplied",

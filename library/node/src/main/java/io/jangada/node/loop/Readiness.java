@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class Readiness {
     private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
     private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(10);
-private static final long LEAST_PAUSE_NANOS = 1_000_000;
+    private static final long LEAST_PAUSE_NANOS = 1_000_000;
 
     final InstanceLife life;
     final @Nullable PeerSurvey survey;
@@ -46,7 +46,7 @@ private static final long LEAST_PAUSE_NANOS = 1_000_000;
     private @Nullable String published;
     private long loggedAtNanos;
     private long leaderAtNanos;
-private long attachedAtNanos;
+    private long attachedAtNanos;
     private long askAtNanos = Long.MIN_VALUE;
 
     /** Differs between runs and catch-ups, so that no late answer counts. */
@@ -90,7 +90,7 @@ private long attachedAtNanos;
             life.detached();
         } else if (hasLeader && !life.isAttached() && (survey == null || survey.hasItsRole())) {
             readId++;
-attachedAtNanos = nowNanos;
+            attachedAtNanos = nowNanos;
             neededIndex = -1;
             life.attached();
         }
@@ -104,8 +104,9 @@ attachedAtNanos = nowNanos;
         }
         publish(nowNanos);
         boolean polls = life.isAttached() && !life.isAt(InstanceState.READY);
-        long pauseNanos = Math.min(LEAST_PAUSE_NANOS + nowNanos - attachedAtNanos, loop.timers.checkIntervalNanos(timing));
-return polls ? Math.min(dueNanos, nowNanos + pauseNanos) : dueNanos;
+        long pauseNanos =
+                Math.min(LEAST_PAUSE_NANOS + nowNanos - attachedAtNanos, loop.timers.checkIntervalNanos(timing));
+        return polls ? Math.min(dueNanos, nowNanos + pauseNanos) : dueNanos;
     }
 
     /** Heartbeats announce only entries that this node has. So a follower needs a read to learn the commit index. */
@@ -125,7 +126,8 @@ return polls ? Math.min(dueNanos, nowNanos + pauseNanos) : dueNanos;
     private void enforce() {
         life.judged(
                 marks.has(Mark.OUTVOTED)
-                        ? "a comparison that clears it, because its state has differed from that of the majority." + " Rebuild this replica with empty folders. To trust its state, delete "
+                        ? "a comparison that clears it, because its state has differed from that of the majority."
+                                + " Rebuild this replica with empty folders. To trust its state, delete "
                                 + marks.describe(Mark.OUTVOTED) + ", and restart it"
                         : null);
         rejection = life.may(May.SERVE) ? null : "This node rejects all requests. It waits for " + life.waitingFor();
