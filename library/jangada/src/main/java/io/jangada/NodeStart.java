@@ -9,6 +9,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.node.bootstrap.NodeAssembly;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.transport.TcpTransport;
@@ -58,7 +59,7 @@ final class NodeStart {
                     new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock());
             ports = site.portsOf(config, ports);
             InstanceSetup setup = ListedStart.setupOf(ports, settings, stores.initialState, opened.folder(), site);
-            LocalNode<R> node = LocalNode.assemble(config, ports, stateMachine, site.newSeed(), setup);
+            LocalNode<R> node = NodeAssembly.factory().assemble(config, ports, stateMachine, site.newSeed(), setup);
             onFailure.add(node::close);
             node.skipEntries(settings.skippedEntries);
             if (initial.voters().size() == 1

@@ -29,6 +29,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.node.bootstrap.NodeAssembly;
 import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.loop.CurrentConfig;
@@ -69,6 +70,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalNode<R extends @Nullable Object> implements CommandIntake<R> {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
+
+    static {
+        NodeAssembly.install(LocalNode::assemble);
+    }
 
     /** The interfaces to the disk, the network and the clock. The node closes none of them. */
     public record Ports(Storage storage, SnapshotStore snapshots, Transport transport, Clock clock) {
@@ -119,9 +124,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         return assemble(config, ports, stateMachine, seed, null);
     }
 
-    /** Creates a node for the builder {@code Jangada}. This method is not part of the API. */
-    @SuppressWarnings("exports")
-    public static <R extends @Nullable Object> LocalNode<R> assemble(
+    private static <R extends @Nullable Object> LocalNode<R> assemble(
             NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed, @Nullable InstanceSetup setup) {
         LocalNode<R> node = new LocalNode<>(new NodeWiring<>(config, ports, stateMachine, seed, setup));
         ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop, node.checks));

@@ -105,8 +105,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 ? new LoopTimers(raft, new RecentDelays(), journal)
                 : host.timersFor(raft, inbox, journal, applier, reports, meter);
         this.loop = new NodeLoop<>(
-                initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock, setup,
-                seed);
+                initial, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock, setup, seed);
 
         AppendListeners listeners = new AppendListeners(callbacks);
         NodeParts<R> parts = new NodeParts<>(

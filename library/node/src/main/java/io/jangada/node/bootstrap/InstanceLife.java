@@ -136,7 +136,7 @@ public final class InstanceLife {
         enter(state == COMPARING, READY, reason);
     }
 
-    /** @param advice null if no verdict is in force */
+    /** Sets the advice for an outvoted replica, or null if no verdict is in force. */
     public void judged(@Nullable String advice) {
         verdict = advice;
     }

@@ -1,8 +1,6 @@
 package io.jangada.node.bootstrap;
 
-import java.util.Collections;
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.List;
 
 /** The states of an instance, and what each may do. {@link InstanceLife} has the transitions. */
 public enum InstanceState {
@@ -56,14 +54,25 @@ public enum InstanceState {
         BE_READY
     }
 
-    @SuppressWarnings("ImmutableEnumChecker")
-    private final Set<May> permissions = EnumSet.noneOf(May.class);
+    private final boolean sends;
+    private final boolean votes;
+    private final boolean serves;
+    private final boolean ready;
 
     InstanceState(May... granted) {
-        Collections.addAll(permissions, granted);
+        List<May> all = List.of(granted);
+        sends = all.contains(May.SEND);
+        votes = all.contains(May.VOTE);
+        serves = all.contains(May.SERVE);
+        ready = all.contains(May.BE_READY);
     }
 
     public boolean may(May action) {
-        return permissions.contains(action);
+        return switch (action) {
+            case SEND -> sends;
+            case VOTE -> votes;
+            case SERVE -> serves;
+            case BE_READY -> ready;
+        };
     }
 }

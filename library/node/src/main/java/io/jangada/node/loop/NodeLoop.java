@@ -87,7 +87,6 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     public NodeLoop(
             NodeConfig config,
-            Raft raft,
             Inbox<R> inbox,
             OpenRequests<R> requests,
             EffectExecutor<R> executor,
@@ -99,7 +98,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             Clock clock,
             @Nullable InstanceSetup setup,
             long seed) {
-        this.raft = raft;
+        this.raft = timers.raft;
         this.inbox = inbox;
         this.requests = requests;
         this.executor = executor;

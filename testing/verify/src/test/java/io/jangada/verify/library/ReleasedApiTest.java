@@ -23,12 +23,7 @@ final class ReleasedApiTest {
     @Test
     void theReleasedApiStillExists() throws IOException {
         // .ci/record-release copies this file to RELEASED.
-        // A method with a parameter from that package is only for the builder.
-        Files.write(
-                Files.createDirectories(Path.of("target")).resolve("api.txt"),
-                CURRENT.stream()
-                        .filter(line -> !line.contains("io.jangada.node.bootstrap."))
-                        .toList());
+        Files.write(Files.createDirectories(Path.of("target")).resolve("api.txt"), CURRENT);
         assertThat(breaks(Set.copyOf(Files.readAllLines(RELEASED)), CURRENT))
                 .as("changes that break programs of users; keep each old member and add new ones")
                 .isEmpty();
