@@ -1,6 +1,7 @@
 package io.jangada.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
@@ -35,5 +36,14 @@ final class DurableCounterTest {
                 node.takeSnapshot().join();
             }
         }
+    }
+
+    @Test
+    void aSecondAttemptToAddSessionsAlsoNamesTheMigration(@TempDir Path storage) throws Exception {
+        DurableCounter counter = new DurableCounter(storage.resolve("counter"));
+        new SessionStateMachine<>(counter, ResultCodec.TEXT).batchApplied(1, 1);
+        counter.batchApplied(2, 1);
+        assertThatThrownBy(() -> new SessionStateMachine<>(counter, ResultCodec.TEXT))
+                .hasMessageContaining("SessionStateMachine.emptyTable");
     }
 }

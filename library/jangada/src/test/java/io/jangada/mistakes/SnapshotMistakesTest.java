@@ -230,4 +230,24 @@ class SnapshotMistakesTest {
                 .hasMessageContaining("move the storage of the state machine away");
         assertThat(nodes.restart(new Text()).propose(bytes("a")).join()).isEqualTo("a");
     }
+
+    @Test
+    void theProtocolLearnsOfAStoredSnapshotWhoseCloseFails() throws IOException {
+        Text text = new Text();
+        text.snapshots = () -> Optional.of(new StateSnapshot() {
+            @Override
+            public void writeTo(OutputStream out) {}
+
+            @Override
+            public void close() {
+                throw new IllegalStateException();
+            }
+        });
+        RaftNode<String> node = nodes.restart(text);
+        node.propose(bytes("a")).join();
+        assertThat(failure(node.takeSnapshot())).hasMessageContaining("StateSnapshot.close");
+        node.propose(bytes("b")).join();
+        assertThat(node.status().raft().snapshotIndex())
+                .isEqualTo(node.newestSnapshot().orElseThrow().index());
+    }
 }

@@ -62,16 +62,6 @@ public class CarelessSimulationTest {
     }
 
     @Test
-    void aSecondAttemptToAddSessionsAlsoNamesTheMigration() {
-        run(1_798_774_664_801L, 1);
-    }
-
-    @Test
-    void aFollowerGetsASnapshotWhoseCloseHasFailed() {
-        run(1_798_774_984_928L, 1);
-    }
-
-    @Test
     @Tag("long")
     void manyFreshSeeds() {
         run(Long.getLong("sim.from", System.currentTimeMillis()), Long.getLong("sim.count", Seeds.count(5_000)));
