@@ -11,7 +11,9 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +36,7 @@ final class DialingTransport implements Transport {
 
     private final class Link {
         final NodeId peer;
+        final Queue<Runnable> delayed = new ArrayDeque<>();
         String address;
         String dialed = "";
 
@@ -56,7 +59,8 @@ final class DialingTransport implements Transport {
                 links.remove(peer);
                 return;
             }
-            if (target != null && !works()) {
+            deliver();
+            if (target != null && !isStalled() && !works()) {
                 target = null;
                 connections++;
                 receiver.peerKnowsGroup(peer, false);
@@ -86,6 +90,21 @@ final class DialingTransport implements Transport {
                 } else {
                     target = null;
                 }
+            }
+        }
+
+        private boolean isStalled() {
+            return world.keepsConnections && target != null && target.machine.isolated != machine.isolated;
+        }
+
+        void arrive(Runnable delivery) {
+            delayed.add(delivery);
+            deliver();
+        }
+
+        private void deliver() {
+            while (!delayed.isEmpty() && !isStalled()) {
+                delayed.remove().run();
             }
         }
 
@@ -145,13 +164,14 @@ final class DialingTransport implements Transport {
         }
         int connection = link.connections;
         link.lastArrivalNanos = Math.max(link.lastArrivalNanos, world.now() + world.delay());
-        world.clock.at(link.lastArrivalNanos, () -> {
+        Runnable delivery = () -> {
             if (link.connections == connection && link.works() && target.receiver != null) {
                 target.linkTo(self, machine.address());
                 target.machine.senders.add(machine);
                 target.receiver.receive(message);
             }
-        });
+        };
+        world.clock.at(link.lastArrivalNanos, () -> link.arrive(delivery));
     }
 
     @Override

@@ -47,6 +47,14 @@ final class OperatedWorld {
     /** Runs after each step of the time. */
     Runnable watch = () -> {};
 
+    /** Runs after each event, for conditions that can be shorter than a step. */
+    Runnable watchEvent = () -> {};
+
+    /** True if a partition delays the messages of open connections, and does not close them. */
+    boolean keepsConnections;
+
+    private boolean proposes = true;
+
     int port = 7000;
     long partitionedAtNanos = Long.MIN_VALUE / 2;
 
@@ -123,6 +131,14 @@ final class OperatedWorld {
         await(random.between(0, random.pick(List.of(100L, 1_500L, 5_000L))), () -> false);
     }
 
+    /** Runs as {@link #await} does, but without new commands. */
+    boolean awaitIdle(long millis, BooleanSupplier condition) {
+        proposes = false;
+        boolean holds = await(millis, condition);
+        proposes = true;
+        return holds;
+    }
+
     /** Runs with commands at random nodes until a condition holds. Returns false if the time has run out. */
     boolean await(long millis, BooleanSupplier condition) {
         for (long passed = 0; passed <= millis; passed += STEP_MILLIS) {
@@ -132,13 +148,14 @@ final class OperatedWorld {
                 return true;
             }
             OperatedMachine chosen = random.pick(machines);
-            if (random.chance(0.06) && chosen.node != null) {
+            if (random.chance(0.06) && proposes && chosen.node != null) {
                 propose(chosen);
             }
             boolean[] over = {false};
             clock.after(STEP_MILLIS * 1_000_000, () -> over[0] = true);
             while (!over[0]) {
                 clock.runNext();
+                watchEvent.run();
             }
             if (violation != null) {
                 throw violation;
@@ -171,6 +188,14 @@ final class OperatedWorld {
         asked.forEach(machine -> propose(machine).thenAccept(command -> results.put(machine, command)));
         await(2_000, () -> results.size() == asked.size());
         return results;
+    }
+
+    void requireService(List<OperatedMachine> expected, String property) {
+        long endNanos = now() + Duration.ofSeconds(15).toNanos();
+        while (!serving().keySet().containsAll(expected)) {
+            require(now() < endNanos, property, "not all of " + expected + " serve");
+            await(100, () -> false);
+        }
     }
 
     /** A correct node may stop only because of a second group, or because its group knows another data folder. */

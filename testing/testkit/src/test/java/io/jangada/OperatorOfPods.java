@@ -41,10 +41,10 @@ final class OperatorOfPods {
         bootstrap(random.pick(List.of(Release.WITHOUT_DIGEST, Release.GOOD, Release.GOOD, Release.UNORDERED_DIGEST)));
         for (int left = 1 + random.below(2); left > 0 && pods.size() > 2; left--) {
             group.mustServe = true;
-            switch (random.below(7)) {
+            switch (random.below(9)) {
                 case 0 -> useStaleRecords();
                 case 1 -> startCopies();
-                case 2 -> recover();
+                case 2, 5 -> recover();
                 case 3 -> corrupt();
                 case 4 -> rollBrokenRelease();
                 default -> roll();
@@ -123,7 +123,7 @@ final class OperatorOfPods {
     private void roll() {
         boolean volumes = !group.listed || random.chance(0.4);
         boolean surges = !volumes && random.chance(0.4);
-        Release release = random.pick(List.of(Release.GOOD, Release.NEW_DIGEST_FORMAT));
+        Release release = random.pick(List.of(Release.GOOD, Release.NEW_DIGEST_FORMAT, Release.WITHOUT_DIGEST));
         happens(surges ? "surge" : "rollout");
         for (int i = pods.size() - 1; i >= 0; i--) {
             // The corrected majority outvotes the rest.
@@ -162,8 +162,11 @@ final class OperatorOfPods {
         for (OperatedMachine each : staging) {
             each.cluster = cluster;
             group.configure(each, staging, false);
-            each.restart();
         }
+        if (group.listed && staging.size() > 1 && random.chance(0.6)) {
+            startWithStaleRecord(staging);
+        }
+        staging.stream().filter(each -> each.node == null).forEach(OperatedMachine::restart);
         group.awaitReady(staging);
         group.pass(1_500);
         OperatedMachine lost = random.pick(pods);
@@ -193,6 +196,23 @@ final class OperatorOfPods {
         staging.forEach(OperatedMachine::kill);
         world.resolve(lost, lost);
         group.start(lost);
+    }
+
+    /** The name of a pod that has not started leads the empty pods of staging to production. */
+    private void startWithStaleRecord(List<OperatedMachine> staging) {
+        happens("stale record at a first start");
+        OperatedMachine leader = group.leader();
+        Membership before = leader.members();
+        OperatedMachine late = leader.number <= staging.size() && random.chance(0.7)
+                ? staging.get(leader.number - 1)
+                : random.pick(staging);
+        world.resolve(late, pods.get(late.number - 1));
+        staging.stream().filter(each -> each != late).forEach(OperatedMachine::restart);
+        world.require(
+                !world.await(4_000, () -> !leader.members().equals(before)),
+                "HealthyGroupServes",
+                "staging has changed the members of production");
+        world.resolve(late, late);
     }
 
     private void startCopies() {
@@ -259,12 +279,20 @@ final class OperatorOfPods {
         }
         List<OperatedMachine> kept =
                 pods.stream().filter(pod -> !lost.contains(pod)).toList();
-        boolean continues = random.chance(0.3);
+        boolean continues = random.chance(0.5);
+        if (continues) {
+            // Both groups could commit a command that is in flight, but the history has one parent for each command.
+            world.awaitIdle(2_000, () -> false);
+        }
+        world.keepsConnections = continues && random.chance(0.8);
         lost.forEach(pod -> pod.mayFail = true);
         lost.forEach(pod -> pod.isolated = continues);
         lost.stream().filter(pod -> !continues).forEach(OperatedMachine::kill);
         group.pass(1_500);
         continueAlone(survivor, kept);
+        if (continues) {
+            raiseTerm(lost);
+        }
         group.requireService(kept);
         world.acknowledged = survivor.state.latest;
         world.mayFork = continues;
@@ -288,6 +316,16 @@ final class OperatorOfPods {
             lost.forEach(group::start);
         } else {
             pods.removeAll(lost);
+        }
+    }
+
+    /** Either group can have the higher term when the partition ends. */
+    private void raiseTerm(List<OperatedMachine> lost) {
+        for (int left = random.pick(List.of(0, 5, 5)); left > 0; left--) {
+            NodeId next = lost.get(left % lost.size()).status().raft().self();
+            lost.stream().filter(pod -> pod.status().raft().leads()).forEach(pod -> requireNonNull(pod.node)
+                    .transferLeadership(next, Duration.ofSeconds(1)));
+            group.pass(300);
         }
     }
 

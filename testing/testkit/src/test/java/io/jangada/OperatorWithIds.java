@@ -29,6 +29,9 @@ final class OperatorWithIds {
     /** The machines with another list than the first one. */
     private final Set<OperatedMachine> edited = new HashSet<>();
 
+    /** The latest command that each machine has applied with its current disk. */
+    private final Map<OperatedMachine, Long> applied = new HashMap<>();
+
     private int size;
 
     OperatorWithIds(OperatedWorld world, List<Path> backups) {
@@ -42,7 +45,120 @@ final class OperatorWithIds {
     }
 
     void run() {
-        world.watch = this::watchLimits;
+        world.watch = () -> {
+            watchLimits();
+            watchFolders();
+        };
+        if (random.chance(0.4)) {
+            runWithoutIdentity();
+        } else {
+            runRandomSteps();
+        }
+    }
+
+    /** A group has no identity until all of its first members have connected. */
+    private void runWithoutIdentity() {
+        List<OperatedMachine> first = world.machines.subList(0, 3);
+        world.limits = random.chance(0.7) ? OperatedWorld.SMALL_APPENDS : world.limits;
+        first.forEach(machine -> configure(machine, first));
+        first.subList(0, 2).forEach(OperatedMachine::restart);
+        for (int left = 1 + random.below(6); left > 0; left--) {
+            requireService(first.subList(0, 2));
+        }
+        if (random.chance(0.6)) {
+            replaceAllBut(first.get(2));
+        } else {
+            bootstrapWithout(first.get(0));
+        }
+        world.machines.forEach(world::checkFailure);
+    }
+
+    /** A member with few or no entries must follow its group after the replacement of all other members. */
+    private void replaceAllBut(OperatedMachine lagging) {
+        world.events.add("all others replaced");
+        if (random.chance(0.7)) {
+            lagging.restart();
+            killAfterApplying(lagging, random.between(1, 4));
+        }
+        List<OperatedMachine> added = world.machines.subList(3, 5);
+        for (int i = 0; i < added.size(); i++) {
+            if (random.chance(0.5)) {
+                compactLogs();
+            }
+            replace(world.machines.get(i), added.get(i));
+        }
+        added.stream().filter(machine -> random.chance(0.7)).forEach(OperatedMachine::restart);
+        lagging.restart();
+        // Further commands would cause a snapshot, which can hide a stalled replication.
+        world.require(world.awaitIdle(15_000, () -> Production.isReady(lagging)), "Healing", lagging + " is not ready");
+        requireService(world.machines.subList(2, 5));
+    }
+
+    /** A catch-up is often shorter than a step of the time. */
+    private void killAfterApplying(OperatedMachine machine, long index) {
+        world.watchEvent = () -> {
+            if (machine.node != null && machine.status().appliedIndex() >= index) {
+                machine.kill();
+            }
+        };
+        world.require(world.await(15_000, () -> machine.node == null), "Healing", machine + " does not catch up");
+        world.watchEvent = () -> {};
+    }
+
+    /** The only member with the data is down while the others bootstrap a second group. It must keep that data. */
+    private void bootstrapWithout(OperatedMachine survivor) {
+        world.events.add("second group without an identity");
+        world.await(1_000, () -> false);
+        survivor.kill();
+        erase(world.machines.get(1));
+        world.machines.get(2).restart();
+        requireService(world.machines.subList(1, 3));
+        for (int i = random.below(3); i > 0; i--) {
+            replace(world.machines.get(i), world.machines.get(i + 2));
+        }
+        world.pause();
+        compactLogs();
+        survivor.restart();
+        world.await(5_000, () -> false);
+    }
+
+    private void replace(OperatedMachine old, OperatedMachine added) {
+        join(added);
+        NodeId leaving = NodeId.of(old.number);
+        MembershipChange change = MembershipChange.of(
+                new MembershipStep.Replace(NodeId.of(added.number), MemberInfo.at(added.address()), leaving));
+        // The leader rejects a change while its previous membership is not committed.
+        for (int left = 5; left > 0 && !old.members().isMember(NodeId.of(added.number)); left--) {
+            world.await(10_000, requireNonNull(old.node).changeMembership(change, Duration.ofSeconds(10))::isDone);
+            world.await(100, () -> false);
+        }
+        requireService(List.of(added));
+        world.require(
+                world.await(10_000, () -> !added.members().isMember(leaving)), "Healing", old + " stays a member");
+        world.await(500, () -> false);
+        old.kill();
+        requireService(world.running());
+    }
+
+    private static void join(OperatedMachine added) {
+        added.settings = builder -> builder.self(added.number, added.address()).join();
+        added.restart();
+    }
+
+    private void compactLogs() {
+        // A snapshot keeps the last entries in the log.
+        world.serving();
+        world.serving();
+        world.running()
+                .forEach(machine ->
+                        world.await(5_000, requireNonNull(machine.node).takeSnapshot()::isDone));
+    }
+
+    private void requireService(List<OperatedMachine> machines) {
+        world.requireService(machines, "Healing");
+    }
+
+    private void runRandomSteps() {
         int seeding = random.below(4);
         for (OperatedMachine machine : world.machines.subList(0, size)) {
             if (seeding == 0 || (seeding == 1 && random.chance(0.5))) {
@@ -64,6 +180,11 @@ final class OperatorWithIds {
         world.machines.subList(0, size).stream()
                 .filter(machine -> machine.node == null)
                 .forEach(OperatedMachine::restart);
+        if (erases && random.chance(0.5)) {
+            // Random steps rarely erase a majority of the first members at once.
+            world.await(4_000, () -> false);
+            world.machines.subList(0, firstSize / 2 + 1).forEach(this::erase);
+        }
         world.await(8_000, () -> false);
         Map<OperatedMachine, Long> serving = world.serving();
         serving.forEach((one, first) -> serving.forEach((other, second) -> world.require(
@@ -89,9 +210,7 @@ final class OperatorWithIds {
             editLists(machine);
         } else if (choice < 6 && size < OperatedWorld.MACHINES && machine.runs() && machine.hasEntries()) {
             OperatedMachine added = world.machines.get(size++);
-            added.settings =
-                    builder -> builder.self(added.number, added.address()).join();
-            added.restart();
+            join(added);
             MembershipStep step = new MembershipStep.AddVoter(NodeId.of(added.number), MemberInfo.at(added.address()));
             requireNonNull(machine.node).changeMembership(MembershipChange.of(step), Duration.ofSeconds(5));
         } else if (choice == 9) {
@@ -113,6 +232,7 @@ final class OperatorWithIds {
                     && !knowsFolder(other, id);
         }
         world.mayFork |= world.mayMix;
+        applied.remove(machine);
         machine.erase();
         machine.restart();
     }
@@ -151,6 +271,17 @@ final class OperatorWithIds {
                 builder.initialState(seeds.get(machine));
             }
         };
+    }
+
+    /** A snapshot of another group would erase the data of a node without applying a command out of order. */
+    private void watchFolders() {
+        for (OperatedMachine machine : world.machines) {
+            long latest = machine.state.latest;
+            Long before = latest > 0 ? applied.put(machine, latest) : null;
+            if (before != null && !world.history.areOnOnePath(before, latest)) {
+                world.require(world.mayMix, "SeparateHistories", machine + " has the state of another history");
+            }
+        }
     }
 
     /** A node with an erased disk or another list can bootstrap a second group if it reaches no member of the first. */

@@ -34,6 +34,7 @@ final class Production {
         this.listed = world.random.chance(0.7);
         pods.subList(world.random.pick(List.of(3, 3, 5)), pods.size()).clear();
         world.watch = this::watch;
+        world.watchEvent = this::watchStarts;
     }
 
     /** Gives a machine the settings of a member of this group. */
@@ -66,10 +67,12 @@ final class Production {
     }
 
     void awaitReady(List<OperatedMachine> machines) {
-        world.require(
-                world.await(40_000, () -> machines.stream().allMatch(Production::isReady)),
-                "Healing",
-                "not all of " + machines + " are ready");
+        boolean ready = world.await(40_000, () -> machines.stream().allMatch(Production::isReady));
+        machines.stream()
+                .filter(machine -> machine.node != null && !isReady(machine))
+                .forEach(machine ->
+                        world.trace(machine + " waits for " + machine.status().waitingFor()));
+        world.require(ready, "Healing", "not all of " + machines + " are ready");
     }
 
     void pass(long millis) {
@@ -89,11 +92,7 @@ final class Production {
     }
 
     void requireService(List<OperatedMachine> machines) {
-        long endNanos = world.now() + 15 * SECOND;
-        while (!world.serving().keySet().containsAll(machines)) {
-            world.require(world.now() < endNanos, "HealthyGroupServes", "not all of " + machines + " serve");
-            pass(100);
-        }
+        world.requireService(machines, "HealthyGroupServes");
     }
 
     private void watch() {
@@ -112,15 +111,23 @@ final class Production {
         world.require(!mustServe || intact > pods.size() / 2, "RolloutKeepsQuorum", "too few pods have the state");
     }
 
+    /** A probe can arrive at any time, so the state must be complete in the first moment of readiness. */
+    private void watchStarts() {
+        for (OperatedMachine pod : pods) {
+            Start start = starts.get(pod);
+            if (start != null && !start.wasReady && isReady(pod)) {
+                start.wasReady = true;
+                world.require(
+                        !mustServe || (!pod.state.wrong && world.history.leadsTo(start.acknowledged, pod.state.latest)),
+                        "ReadyHasState",
+                        pod + " is ready without the state from before its start");
+            }
+        }
+    }
+
     private void watchReadiness(OperatedMachine pod, NodeStatus status, Start start) {
         if (status.raft().leader().isNone()) {
             start.withoutLeaderAtNanos = world.now();
-        } else if (status.ready() && !start.wasReady) {
-            start.wasReady = true;
-            world.require(
-                    !mustServe || (!pod.state.wrong && world.history.leadsTo(start.acknowledged, pod.state.latest)),
-                    "ReadyHasState",
-                    pod + " is ready without the state from before its start");
         } else if (!status.ready() && start.wasReady && mustServe && !pod.mayFail) {
             world.require(
                     world.now() - start.withoutLeaderAtNanos < 2 * SECOND,
