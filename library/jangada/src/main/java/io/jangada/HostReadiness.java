@@ -40,7 +40,8 @@ final class HostReadiness {
                     && status.waitingFor() == null
                     && status.raft().damage().isNone()) {
                 open.remove(group);
-                anyReady = true;
+                anyReady |= status.ready()
+                        && status.raft().currentMembership().voters().size() > 1;
             } else if (status != null && runs && status.raft().leader().isNone() && anyReady) {
                 overdue += nowNanos - leaderlessSinceNanos.computeIfAbsent(group, id -> nowNanos) > limitNanos ? 1 : 0;
             } else {

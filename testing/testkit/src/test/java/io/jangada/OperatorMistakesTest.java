@@ -9,6 +9,7 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.storage.ForcedMembership;
 import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -213,5 +214,43 @@ class OperatorMistakesTest {
         pass();
         assertThat(copy.status().waitingFor()).contains("is a copy");
         assertReady(1, 2, 3);
+    }
+
+    @Test
+    void aRecoveryOfARemovedMemberStopsNoOther() throws IOException {
+        start(ids(1, 2, 3), 1, 2, 3);
+        machine(3).kill();
+        pass();
+        change(1, new MembershipStep.Remove(NodeId.of(3)));
+        world.mayFork = true;
+        ForcedMembership.append(
+                machine(3).disk,
+                machine(3).logOptions(),
+                ForcedMembership.only(machine(3).members(), List.of(NodeId.of(3))),
+                99);
+        start(ids(1, 2, 3), 3);
+        assertReady(1, 2, 3);
+    }
+
+    @Test
+    void aNodeWithIdsAtAnotherAddressIsSilentUntilItsGroupHasThatAddress() {
+        start(ids(1, 2, 3), 1, 2, 3);
+        machine(3).kill();
+        machine(4).disk = machine(3).disk.copy();
+        machine(4).id = 3;
+        start((builder, number) -> builder.self(3, world.address(4)), 4);
+        assertThat(machine(1).senders).doesNotContain(machine(4));
+        change(1, new MembershipStep.Describe(NodeId.of(3), MemberInfo.at(world.address(4))));
+        assertReady(4);
+    }
+
+    @Test
+    void aCopyOfAnOnlyMemberServesBesideIt() {
+        world.mayFork = true;
+        start(ids(1), 1);
+        machine(2).disk = machine(1).disk.copy();
+        machine(2).id = 1;
+        start((builder, number) -> builder.self(1, world.address(2)), 2);
+        assertReady(1, 2);
     }
 }

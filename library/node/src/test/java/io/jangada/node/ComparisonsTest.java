@@ -358,4 +358,18 @@ class ComparisonsTest {
         assertThat(await(earlier)).isOne();
         assertThat(await(later)).isZero();
     }
+
+    @Test
+    void aStartingMemberIsNotReadyWhileOnlyItsDigestFails() {
+        start(3, 0);
+        restart(3, 2);
+        count(3).whileRead = () -> {
+            throw new IllegalStateException("the restore has left a field null");
+        };
+        group.pass(250_000);
+        assertThat(status(3).ready()).isFalse();
+        count(3).whileRead = () -> {};
+        group.pass(70_000);
+        assertThat(status(3).ready()).isTrue();
+    }
 }

@@ -346,12 +346,13 @@ public final class BootstrapRules {
     }
 
     private Decision waitForNewAddress(InstanceReport group) {
-        return new Decision(
-                Action.WAIT_SILENTLY,
-                "a confirmation of its new address: its data folder belongs to "
-                        + group.members().infoOf(own.id()).address()
-                        + ". If the member has moved, restart it with membersMoved(true), or jangada-group.moved=true",
-                own);
+        return new Decision(Action.WAIT_SILENTLY, confirmationOfMove(own, group), own);
+    }
+
+    public static String confirmationOfMove(InstanceReport own, InstanceReport group) {
+        return "a confirmation of its new address: its data folder belongs to "
+                + group.members().infoOf(own.id()).address()
+                + ". If the member has moved, restart it with membersMoved(true), or jangada-group.moved=true";
     }
 
     private String details() {

@@ -1,6 +1,8 @@
 package io.jangada.node.bootstrap;
 
 import io.jangada.core.membership.Succession;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,7 @@ public final class Copies {
                     && (areTwins(own, other)
                             || (own.isDisplaced()
                                     && answers.values().stream().anyMatch(each -> areTwins(each, other))));
-            if (copied && !isRecoveredAlone(own, other)) {
+            if (copied && !isAlone(own, other)) {
                 return "its stop: its data folder is a copy, and the original of node " + other.id() + " runs at "
                         + answer.getKey() + ". For a restore drill, start a new group from a backup, or use a network"
                         + " that cannot reach the originals";
@@ -26,13 +28,32 @@ public final class Copies {
         return null;
     }
 
+    /**
+     * Returns whether a node with ids must wait for a confirmation of its address. Its settings can spell the address
+     * differently, so the doubt begins only with the answer of a member that is at its own place.
+     */
+    public static boolean lacksConfirmation(InstanceReport own, Collection<InstanceReport> answers, boolean inDoubt) {
+        List<InstanceReport> members = answers.stream()
+                .filter(other -> !other.lineage().isEmpty() && !own.isOfOtherGroup(other))
+                .toList();
+        return own.isDisplaced()
+                && !own.settings().moved()
+                && members.stream()
+                        .noneMatch(other -> other.run() == own.run()
+                                || other.membersAt(own.address()).contains(own.id()))
+                && (inDoubt || members.stream().anyMatch(other -> !other.isDisplaced() && !other.hasFolderOf(own)));
+    }
+
     private static boolean areTwins(InstanceReport one, InstanceReport other) {
         return one.hasFolderOf(other) && one.run() != other.run();
     }
 
     /** Such a copy is a group of its own, and connects to no original. */
-    private static boolean isRecoveredAlone(InstanceReport own, InstanceReport original) {
-        return Succession.follows(own.lineage().identity(), original.lineage().identity())
+    private static boolean isAlone(InstanceReport own, InstanceReport original) {
+        boolean single = own.members().members().size() == 1 && own.outsiders().isEmpty();
+        return (single
+                        || Succession.follows(
+                                own.lineage().identity(), original.lineage().identity()))
                 && own.members().members().stream()
                         .noneMatch(node -> !node.equals(own.id())
                                 && own.members()

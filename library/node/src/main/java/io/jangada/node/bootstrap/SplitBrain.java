@@ -22,7 +22,10 @@ public final class SplitBrain {
                 && own.members().isMember(own.id())
                 && (recorded == 0 || recorded == own.incarnation())
                 && own.isOfOtherGroup(other)
-                && names(own, other);
+                // The settings of a node with ids often name a former member.
+                && (own.settings().listed()
+                        ? names(own, other)
+                        : own.addresses().contains(other.address()));
     }
 
     /** Returns whether an instance must stop if it has mutual contact with the other one. */
@@ -64,6 +67,7 @@ public final class SplitBrain {
                 || !other.serves()
                 || !own.isOfOtherGroup(other)
                 || Succession.follows(own.lineage().identity(), other.lineage().identity())
+                || Succession.follows(other.lineage().identity(), own.lineage().identity())
                 || isStranger(own, other)) {
             return null;
         }

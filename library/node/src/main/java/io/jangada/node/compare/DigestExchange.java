@@ -158,4 +158,12 @@ final class DigestExchange {
                 .filter(peer -> answerOf(peer, id) == null && !digests.containsKey(peer) && !turn.isTooOld(peer))
                 .toList();
     }
+
+    /** Returns whether this node cannot read its state for a digest, although another member can. */
+    boolean failsAlone() {
+        return announced == Kind.NO_DIGEST
+                && answers.values().stream()
+                        .anyMatch(answer ->
+                                answer.notice.kind() == Kind.DIGEST || answer.notice.kind() == Kind.DIGEST_OF_COPY);
+    }
 }

@@ -72,8 +72,8 @@ public final class OwnVerdict {
             marks.set(Mark.UNCHECKED, isCopy() && (suspect || result.index() <= copiedIndex));
             passedIndex = suspect ? passedIndex : result.index();
         }
-        if (exchange.isOutnumbered(turn)) {
-            // Copies stop no member. But a rollout must not continue while it is unclear which state is right.
+        if (exchange.isOutnumbered(turn) || exchange.failsAlone()) {
+            // Neither stops this node. But a rollout must not continue while it is unclear which state is right.
             attempts = 0;
         } else if (!exchange.isOpen()) {
             List<NodeId> silent = exchange.silent(turn);

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * group, a recovery, or a request for a change. Only for the thread of the loop, except for {@link #answer}.
  */
 final class PeerQuestions {
-    private final Contacts contacts = new Contacts();
+    final Contacts contacts = new Contacts();
     private final PeerSurvey survey;
     private final NodeLoop<?> loop;
 

@@ -54,6 +54,7 @@ final class PeerSurvey {
     /** A rival that has not reached this instance by this time after the start counts as a stranger. */
     private static final long RIVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+    private static final long CLAIM_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final int MAX_TEXT = 4_000;
 
     final InstanceSetup setup;
@@ -67,6 +68,9 @@ final class PeerSurvey {
 
     /** The members of each group that has a member at this address. The list of this instance may be outdated. */
     private final Set<String> claimants = new TreeSet<>();
+
+    /** The end of claims that only a stranger may have made. After a mutual contact, they have none. */
+    private long claimedUntilNanos = Long.MIN_VALUE;
 
     private MembershipAt request = InstanceReport.NO_REQUEST;
 
@@ -136,7 +140,7 @@ final class PeerSurvey {
     }
 
     private boolean asksAll() {
-        return life.isStarting() || loop.timers.seesSuccessor();
+        return life.isStarting() || life.isAt(InstanceState.IN_DOUBT) || loop.timers.seesSuccessor();
     }
 
     /** The followers of a host stay idle. If their leader stops, the next one asks. */
@@ -173,6 +177,9 @@ final class PeerSurvey {
 
     private SortedSet<String> doubtsOfList(InstanceReport own) {
         SortedSet<String> doubts = own.outsiders();
+        if (loop.clock.nanoTime() > claimedUntilNanos) {
+            claimants.clear();
+        }
         if (!life.isAttached()
                 || !votes(own)
                 || !BootstrapRules.stepsFor(own, own).isEmpty()) {
@@ -183,7 +190,7 @@ final class PeerSurvey {
             }
             doubts.add(own.address());
         } else {
-            claimants.clear();
+            claimedUntilNanos = Long.MIN_VALUE;
             marks.set(Mark.LEFT, false);
         }
         return doubts;
@@ -258,6 +265,10 @@ final class PeerSurvey {
                 && answers.values().stream().anyMatch(other -> SplitBrain.speaksAgainst(own, other));
         if (life.isFinal() || awaitsRival) {
             return;
+        } else if (!own.settings().listed()
+                && !life.may(InstanceState.May.SEND)
+                && Copies.lacksConfirmation(own, answers.values(), life.isAt(InstanceState.IN_DOUBT))) {
+            life.doubted(BootstrapRules.confirmationOfMove(own, own) + ", or change its address in the group");
         } else if (!own.settings().listed() || life.isAt(InstanceState.CHECKING)) {
             life.confirmed();
         }
@@ -286,6 +297,9 @@ final class PeerSurvey {
                 && !other.membersAt(own.address()).isEmpty()) {
             claimants.addAll(other.addresses());
             claimants.add(other.address());
+            claimedUntilNanos = Math.max(
+                    claimedUntilNanos,
+                    questions.contacts.isMutual(other) ? Long.MAX_VALUE : loop.clock.nanoTime() + CLAIM_NANOS);
         }
     }
 
