@@ -39,6 +39,7 @@ public final class EntrySkips {
 
     private final GroupId group;
     private final Storage log;
+    private final long lastAtStart;
     final SkipSurvey survey;
     private final Set<String> codes = new LinkedHashSet<>();
     /** The indexes of the skipped commands whose records are not applied yet. */
@@ -53,6 +54,7 @@ public final class EntrySkips {
     public EntrySkips(GroupId group, Storage log, SkipSurvey survey) {
         this.group = group;
         this.log = log;
+        this.lastAtStart = log.recovered().lastIndex();
         this.survey = survey;
         add(System.getProperty(PROPERTY, ""));
     }
@@ -190,8 +192,8 @@ public final class EntrySkips {
      */
     boolean mayBeSkipped(long appliedIndex) {
         try {
-            for (long next = appliedIndex + 1; next <= log.recovered().lastIndex(); ) {
-                List<Entry> entries = log.read(next, log.recovered().lastIndex(), 1 << 20);
+            for (long next = appliedIndex + 1; next <= lastAtStart; ) {
+                List<Entry> entries = log.read(next, lastAtStart, 1 << 20);
                 if (entries.isEmpty()
                         || entries.stream()
                                 .anyMatch(entry -> targetOf(entry) != 0 && targetOf(entry) <= appliedIndex)) {
