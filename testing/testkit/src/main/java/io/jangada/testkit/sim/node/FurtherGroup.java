@@ -144,6 +144,8 @@ public final class FurtherGroup {
             NodeStatus status = statusOf(member);
             if (status.appliedIndex() != led.lastIndex() || (status.removed() && member.isMemberOf(membership))) {
                 return "waits for node " + member.host().id();
+            } else if (member.isMemberOf(membership) && member.delaysHost()) {
+                return "keeps host " + member.host().id() + " from being ready";
             }
         }
         members.forEach(member ->

@@ -85,6 +85,9 @@ public final class GroupOnHost {
     /** The run of the host on which the node was started; null if the node was closed. */
     private @Nullable RecordedHost startedOn;
 
+    /** The latest run of the host that has tried to start the node. */
+    private @Nullable RecordedHost ranOn;
+
     /** @param initial the initial membership, or none if the node joins the group */
     GroupOnHost(FurtherGroup group, Counts hostStats, SimHost host, Membership initial, boolean returned) {
         this.group = group;
@@ -202,6 +205,8 @@ public final class GroupOnHost {
             stopped();
         }
         if (goal == Goal.RUNNING && startedOn != running) {
+            require(!listed || ranOn == running || delaysHost(), "has not run since the restart, but counts as ready");
+            ranOn = running;
             trace("starts");
             listing = listed ? Listing.LISTED : Listing.UNKNOWN;
             start(running, listed);
@@ -274,12 +279,18 @@ public final class GroupOnHost {
                 replica.trace("starts with all groups");
                 replica.require(started.containsKey(replica.id), "is missing in the result of startGroups");
                 replica.startedOn = running;
+                replica.ranOn = running;
             }
         } catch (IOException e) {
             if (!host.restartsAfter(e)) {
                 stopped.get(0).fail("Recovery", "does not start with all groups: " + e);
             }
         }
+    }
+
+    /** Returns whether the host is not ready because of this group. */
+    boolean delaysHost() {
+        return requireNonNull(host.running()).unreadyGroups().contains(id);
     }
 
     /** Returns whether the host lists the group. */

@@ -60,6 +60,8 @@ public interface RecordedHost {
 
     boolean hasRemoved(GroupId group);
 
+    List<GroupId> unreadyGroups();
+
     <R> Map<GroupId, RaftNode<R>> startGroups(Function<GroupId, ? extends StateMachine<R>> stateMachines)
             throws IOException;
 
