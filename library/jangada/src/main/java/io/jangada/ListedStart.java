@@ -84,7 +84,7 @@ final class ListedStart {
                 shown,
                 site instanceof HostSite,
                 peers,
-                text -> hostAndPort(text, site),
+                text -> hostAndPort(text, shown.address(), site),
                 list == null ? "" : list.recovery,
                 backup == null
                         ? null
@@ -111,9 +111,10 @@ final class ListedStart {
         }
     }
 
-    private static String hostAndPort(String text, Site site) {
+    /** A member with several addresses can report any of them as its own. */
+    private static String hostAndPort(String text, String own, Site site) {
         InetSocketAddress address = site.read(text);
-        return address == null ? "" : PeerSettings.normalized(address);
+        return address == null ? "" : site.hasAlternative(text, own) ? own : PeerSettings.normalized(address);
     }
 
     private static SnapshotMeta store(Path backup, Membership members, SnapshotStore snapshots) {

@@ -32,6 +32,16 @@ interface Site {
         }
     }
 
+    default boolean hasAlternative(String text, String address) {
+        try {
+            return addressReader().readAlternatives(text).stream()
+                    .map(PeerSettings::normalized)
+                    .anyMatch(address::equals);
+        } catch (Throwable e) {
+            return false;
+        }
+    }
+
     /** Runs a task that can block for a long time. */
     default void runInBackground(Runnable task) {
         new Thread(task, "jangada-" + owner().node() + "-initial-state").start();
