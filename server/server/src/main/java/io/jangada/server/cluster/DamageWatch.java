@@ -24,8 +24,9 @@ public final class DamageWatch {
         node.onStatusChange(status -> damageOf(status.failure()).ifPresent(watch::report));
         // The node finds damage when it sends a file that its snapshot shares with the store. The next snapshot fails.
         node.observe(NodeEvent.SnapshotFailed.class, failed -> {
-            if (failed.reason().startsWith(DAMAGED_STATE)) {
-                watch.report(failed.reason().substring(DAMAGED_STATE.length()));
+            int at = failed.reason().indexOf(DAMAGED_STATE);
+            if (at >= 0) {
+                watch.report(failed.reason().substring(at + DAMAGED_STATE.length()));
             }
         });
         return watch;
