@@ -4,15 +4,18 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /** Records the log lines of a package, from the level INFO, until it is closed. */
 public final class LogLines implements AutoCloseable {
+    /** The open recorders, because tests run concurrently. */
+    private static final List<LogLines> OPEN = new ArrayList<>();
+
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
-    private final Level level;
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
@@ -21,10 +24,17 @@ public final class LogLines implements AutoCloseable {
     };
 
     public LogLines(String packageName) {
+        // SLF4J returns substitutes while another thread initializes it.
+        while (!(LoggerFactory.getLogger(packageName) instanceof Logger)) {
+            Thread.onSpinWait();
+        }
         logger = (Logger) LoggerFactory.getLogger(packageName);
-        level = logger.getLevel();
+
         appender.start();
-        logger.setLevel(Level.INFO);
+        synchronized (OPEN) {
+            OPEN.add(this);
+            logger.setLevel(Level.INFO);
+        }
         logger.addAppender(appender);
     }
 
@@ -47,6 +57,11 @@ public final class LogLines implements AutoCloseable {
     @Override
     public void close() {
         logger.detachAppender(appender);
-        logger.setLevel(level);
+        synchronized (OPEN) {
+            OPEN.remove(this);
+            if (OPEN.stream().noneMatch(other -> other.logger.equals(logger))) {
+                logger.setLevel(null);
+            }
+        }
     }
 }
