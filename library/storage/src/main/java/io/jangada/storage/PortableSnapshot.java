@@ -33,7 +33,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot as one stream that does not depend on the folder and the group from which it comes.
@@ -43,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots of a node. Neither needs memory for more than one piece.
  */
 public final class PortableSnapshot {
+    private static final Logger LOG = LoggerFactory.getLogger(PortableSnapshot.class);
     private static final long MAGIC = 0x4a414e4741455850L; // "JANGAEXP"
     private static final int VERSION = 1;
     private static final int FIXED_BYTES = 64;
@@ -184,6 +188,20 @@ public final class PortableSnapshot {
      * piece is requested. The caller closes the stream.
      */
     public static Backup asBackup(InputStream exported) {
+        return asBackup(exported, header -> {});
+    }
+
+    /** Returns a backup as {@link #asBackup(InputStream)} does, which logs a warning if it names another group. */
+    public static Backup asBackup(InputStream exported, GroupId target) {
+        return asBackup(exported, header -> {
+            if (header.namesOtherGroup(target)) {
+                LOG.warn(
+                        "group {} restores the backup of another group. If that is a mistake, restore its own", target);
+            }
+        });
+    }
+
+    private static Backup asBackup(InputStream exported, Consumer<PortableSnapshot> opened) {
         requireNonNull(exported, "exported");
         return new Backup() {
             private @Nullable Backup content;
@@ -191,7 +209,9 @@ public final class PortableSnapshot {
             @Override
             public @Nullable Piece next(int maxBytes) throws IOException {
                 if (content == null) {
-                    content = new ExportedContent(open(exported).meta(), exported);
+                    PortableSnapshot header = open(exported);
+                    opened.accept(header);
+                    content = new ExportedContent(header.meta(), exported);
                 }
                 return content.next(maxBytes);
             }

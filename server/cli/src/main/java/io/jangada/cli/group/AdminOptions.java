@@ -148,7 +148,12 @@ final class AdminOptions {
         } catch (AdminException e) {
             found = List.of(e);
         }
-        found.forEach(each -> spec.commandLine().getErr().println("jangada: warning: " + each.getMessage() + "."));
+        found.forEach(each -> printWarning(String.valueOf(each.getMessage())));
+    }
+
+    /** Prints a warning, and keeps the exit code. */
+    void printWarning(String text) {
+        spec.commandLine().getErr().println("jangada: warning: " + text + ".");
     }
 
     void fail(String problem) {

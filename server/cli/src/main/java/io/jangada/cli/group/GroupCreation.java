@@ -92,6 +92,10 @@ final class GroupCreation {
         long source;
         try (InputStream in = Files.newInputStream(backup)) {
             PortableSnapshot content = PortableSnapshot.open(in);
+            if (content.namesOtherGroup(group) && !before.containsKey(group)) {
+                options.printWarning(
+                        backup + " is the backup of another group than " + group + ". Check the name of the file");
+            }
             source = content.namesOtherGroup(group)
                     ? 0
                     : content.meta().membership().membership().identity();

@@ -256,6 +256,8 @@ final class VerdictTest {
         assertThat(count(1, 7)).isEqualTo(2);
         run(0, "group rollback 7 " + renamed + " --yes --other-group");
         assertThat(count(1, 7)).isEqualTo(1);
+        Files.move(ofSameHost, mixed.resolve("8.snapshot"));
+        assertThat(run(0, "group restore " + mixed + " --on 1")).contains("another group than 8", "Created group 8");
     }
 
     @Test
