@@ -94,7 +94,9 @@ class BadCommandsTest {
                 .proposeAll(List.of(bytes("a"), bytes("!"), bytes("b")))
                 .forEach(CompletableFuture::join);
         assertThat(settingOf(restartWith(""))).isEqualTo("find");
-        RaftNode<String> node = restartWith(settingOf(restartWith("find")));
+        String setting = settingOf(restartWith("find"));
+        assertThat(setting).startsWith("find,");
+        RaftNode<String> node = restartWith(setting);
         assertThat(node.propose(bytes("c")).join()).isEqualTo("abc");
         node.takeSnapshot().join();
         assertThat(nodes.restart(new Text()).propose(bytes("d")).join()).isEqualTo("abcd");
@@ -200,5 +202,38 @@ class BadCommandsTest {
             assertThat(members.get(1).propose(bytes("a")).join()).isEqualTo("a");
             assertThat(members.get(1).takeSnapshot().join().inFiles()).isTrue();
         }
+    }
+
+    @Test
+    void aStateThatIsStoredBetweenTwoBadCommandsSkipsBoth() throws IOException {
+        nodes.restart(new Text())
+                .proposeAll(List.of(bytes("!"), bytes("a"), bytes("!"), bytes("b")))
+                .forEach(CompletableFuture::join);
+        Text durable = new Text() {
+            private long stored;
+
+            @Override
+            public long lastApplied() {
+                return stored;
+            }
+
+            @Override
+            public String apply(long index, long term, byte[] command) {
+                assertThat(command).isNotEqualTo(bytes("!"));
+                stored = index;
+                return super.apply(index, term, command);
+            }
+        };
+        RaftNode<String> node = nodes.restart(durable);
+        for (int skips = 0; skips < 2; skips++) {
+            String setting = settingOf(node);
+            nodes.close();
+            node = nodes.start(1, Jangada.builder(durable).skipEntries(setting));
+        }
+
+        assertThat(durable.readOn(node)).isEqualTo("ab");
+        assertThat(nodes.restart(durable).propose(bytes("c")).join()).isEqualTo("abc");
+        assertThat(nodes.restart(durable).propose(bytes("d")).join()).isEqualTo("abcd");
+        assertThat(nodes.folder.resolve("n1")).isDirectoryNotContaining("glob:**SKIPPED*");
     }
 }

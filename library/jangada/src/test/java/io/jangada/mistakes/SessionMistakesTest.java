@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
+import io.jangada.LogLines;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.error.CommandRejectedException;
@@ -25,6 +26,7 @@ import java.lang.reflect.GenericDeclaration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -100,6 +102,67 @@ class SessionMistakesTest {
                 .hasMessageContaining("through a Session");
     }
 
+    /** Returns sessions inside a wrapper that passes on only the commands. */
+    private static StateMachine<SessionReply<String>> hidden() {
+        return wrap(new Text())::apply;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void neitherAWrapperNorAnOpenedSessionHidesPlainData(int positionOfOpen) throws IOException {
+        List<byte[]> commands = new ArrayList<>(List.of(bytes("a"), bytes("b")));
+        commands.add(positionOfOpen, SessionCommand.open(0));
+        nodes.restart(new Text()).proposeAll(commands).forEach(CompletableFuture::join);
+
+        assertThat(failure(nodes.restart(hidden()).readBarrier())).hasMessageContaining("2 commands in the log");
+        assertThatThrownBy(() -> nodes.restart(wrap(new Text()))).hasMessageContaining("2 commands in the log");
+        assertThat(nodes.restart(new Text()).propose(bytes("c")).join()).contains("a", "b", "c");
+    }
+
+    @Test
+    void aFileOpensALogWithOnlyRefusedCommands() throws Exception {
+        RaftNode<SessionReply<String>> node = nodes.restart(hidden());
+        assertThat(node.propose(bytes("plain")).join()).isInstanceOf(SessionReply.Refused.class);
+        node.readBarrier().join();
+        nodes.restart(wrap(new Text())).readBarrier().join();
+
+        // Release 0.5.0 does not write this file.
+        Path mark = nodes.folder.resolve("n1/SESSIONS");
+        Files.delete(mark);
+        assertThatThrownBy(() -> nodes.restart(wrap(new Text()))).hasMessageContaining("create the file SESSIONS");
+        Files.createFile(mark);
+        try (LogLines log = new LogLines("io.jangada")) {
+            assertThat(open(nodes.restart(wrap(new Text()))).submit(bytes("a")).join())
+                    .isEqualTo("a");
+            log.await("1 commands in the log have no session");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void removedSessionsAreRefused(boolean hasSnapshot) throws IOException {
+        var node = nodes.restart(wrap(new Text()));
+        open(node).submit(bytes("a")).join();
+        if (hasSnapshot) {
+            node.takeSnapshot().join();
+        }
+
+        assertThat(failure(nodes.restart(new Text()).readBarrier())).hasMessageContaining("the file NO_SESSIONS");
+        assertThat(open(nodes.restart(wrap(new Text()))).submit(bytes("b")).join())
+                .isEqualTo("ab");
+        Files.createFile(nodes.folder.resolve("n1/NO_SESSIONS"));
+        assertThat(nodes.restart(new Text()).propose(bytes("c")).join()).endsWith("c");
+    }
+
+    @Test
+    void theClockLimitPassesAWrapper() throws IOException {
+        var node = nodes.restart(hidden());
+        Session<String> session = open(node);
+        node.propose(SessionCommand.open(SessionCommand.MAX_NOW_MILLIS)).join();
+
+        assertThat(session.submit(bytes("a")).join()).isEqualTo("a");
+    }
+
     private static Text blockedUntil(CompletableFuture<?> released) {
         return new Text() {
             @Override
@@ -145,9 +208,8 @@ class SessionMistakesTest {
         assertThat(rejected).allMatch(each -> failure(each) instanceof CommandRejectedException);
     }
 
-    @Test
-    void aRepetitionReportsAResultThatTheCodecHasLost() {
-        var machine = new SessionStateMachine<>(new Text(), new ResultCodec<String>() {
+    private static SessionStateMachine<String> withBrokenCodec() {
+        return new SessionStateMachine<>(new Text(), new ResultCodec<String>() {
             @Override
             public byte[] encode(String result) {
                 throw new AssertionError();
@@ -158,6 +220,20 @@ class SessionMistakesTest {
                 return "wrong";
             }
         });
+    }
+
+    @Test
+    void theExceptionOfACodecIsLogged() throws Exception {
+        try (LogLines log = new LogLines("io.jangada")) {
+            assertThat(open(nodes.restart(withBrokenCodec())).submit(bytes("a")).join())
+                    .isEqualTo("a");
+            log.await("the ResultCodec has failed");
+        }
+    }
+
+    @Test
+    void aRepetitionReportsAResultThatTheCodecHasLost() {
+        var machine = withBrokenCodec();
         machine.apply(1, 1, SessionCommand.open(0));
         byte[] command = SessionCommand.of(1, 1, 0, 0, bytes("a"));
         assertThat(machine.apply(2, 1, command)).isEqualTo(new SessionReply.Done<>("a", false));

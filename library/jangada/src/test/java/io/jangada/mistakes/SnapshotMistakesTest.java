@@ -7,16 +7,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
+import io.jangada.LocalNetwork;
 import io.jangada.LogLines;
+import io.jangada.RaftHost;
 import io.jangada.SnapshotFolder;
+import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +40,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(180)
 class SnapshotMistakesTest {
@@ -249,5 +256,93 @@ class SnapshotMistakesTest {
         node.propose(bytes("b")).join();
         assertThat(node.status().raft().snapshotIndex())
                 .isEqualTo(node.newestSnapshot().orElseThrow().index());
+    }
+
+    /** Has snapshots of one file, which either each command or {@code files()} writes. */
+    private final class OneFile extends Text {
+        final CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        final CompletableFuture<Boolean> released = new CompletableFuture<>();
+        private final Path file = nodes.folder.resolve("state");
+        private final boolean live;
+
+        OneFile(boolean live) {
+            this.live = live;
+        }
+
+        @Override
+        public void batchApplied(long index) {
+            try {
+                if (live) {
+                    Files.writeString(file, value);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public Optional<StateSnapshot> snapshot() {
+            String image = value;
+            return Optional.of(new Writer() {
+                @Override
+                public List<StateFile> files() throws IOException {
+                    begun.complete(true);
+                    released.join();
+                    return List.of(StateFile.at(live ? file : Files.writeString(file, image)));
+                }
+
+                @Override
+                public void writeTo(OutputStream out) {}
+            });
+        }
+
+        @Override
+        public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
+            value = Files.readString(files.get(0).path().orElseThrow());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,false", "true,true", "false,false", "false,true"})
+    void aSnapshotNeverContainsACommandThatRunsDuringFiles(boolean live, boolean underLoad) throws IOException {
+        OneFile machine = new OneFile(live);
+        RaftNode<String> node = nodes.restart(machine);
+        node.propose(bytes("a")).join();
+        CompletableFuture<?> taken = node.takeSnapshot();
+        machine.begun.join();
+        String expected = node.propose(bytes("b")).join();
+        machine.released.complete(true);
+        while (underLoad && !taken.isDone()) {
+            expected = node.propose(bytes("c")).join();
+        }
+
+        String outcome = taken.handle((meta, why) -> why == null ? "taken" : why.toString())
+                .join();
+        assertThat(outcome).containsPattern(live && underLoad ? "^taken|has changed" : "^taken");
+        OneFile restarted = new OneFile(live);
+        restarted.released.complete(true);
+        assertThat(restarted.readOn(nodes.restart(restarted))).isEqualTo(expected);
+    }
+
+    @Test
+    void theBackupOfAnotherGroupIsRestoredWithAWarning() throws Exception {
+        RaftNode<String> source = nodes.restart(new Text());
+        source.propose(bytes("a")).join();
+        try (RaftHost host = RaftHost.builder()
+                        .self(NodeId.of(1), "h:1")
+                        .network(new LocalNetwork())
+                        .directory(nodes.folder.resolve("host"))
+                        .start();
+                InputStream backup = Files.newInputStream(nodes.export(source));
+                LogLines log = new LogLines("io.jangada")) {
+            RaftNode<String> target = host.group(new GroupId(7), new Text())
+                    .requestTimeout(Duration.ofMinutes(1))
+                    .start();
+            target.readBarrier().join();
+            target.restoreSnapshot(backup, Duration.ofMinutes(1));
+
+            log.await("group 7 restores the backup of another group");
+            assertThat(target.propose(bytes("b")).join()).isEqualTo("ab");
+        }
     }
 }

@@ -93,7 +93,7 @@ final class NodeWiring<R extends @Nullable Object> {
         SnapshotTrigger trigger =
                 new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
         Journal journal = new Journal(ports.storage(), inbox, meters, clock);
-        EntrySkips skips = new EntrySkips(initial.group(), ports.storage(), checks.skips);
+        EntrySkips skips = new EntrySkips(initial.group(), ports.storage(), checks.skips, marks);
         this.applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters, skips);
 
         OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);

@@ -5,6 +5,7 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.FolderState;
 import io.jangada.api.internal.NoSessionException;
+import io.jangada.api.internal.SessionCalls;
 import io.jangada.core.model.Membership;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -103,6 +104,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
 
     @Override
     public long lastApplied() {
+        announce();
         return durable == null ? 0 : durable.lastApplied();
     }
 
@@ -144,11 +146,25 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
 
     @Override
     public SessionReply<R> apply(long index, long term, byte[] command) {
+        SessionReply<R> reply = decodeAndApply(index, term, command);
+        announce();
+        return reply;
+    }
+
+    private void announce() {
+        long expiryMillis = table.size() == 0
+                ? 0
+                : logTimeMillis() + Math.min(limits().timeToLiveMillis(), Long.MAX_VALUE - logTimeMillis());
+        SessionCalls.announce(SessionCommandDecoder::limitClock, logTimeMillis(), expiryMillis);
+    }
+
+    private SessionReply<R> decodeAndApply(long index, long term, byte[] command) {
         SessionCommand decoded;
         try {
             decoded = SessionCommand.decode(command);
         } catch (SessionFormatException e) {
             // Releases up to 0.5.0 have logged such commands, and their members continue.
+            SessionCalls.count(false);
             return new SessionReply.Refused<>(SessionReply.Reason.MALFORMED, String.valueOf(e.getMessage()));
         }
         table.advanceTo(decoded.nowMillis());
@@ -211,6 +227,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
         }
         R result = inner.apply(index, term, command.payload());
         table.store(command.sessionId(), session, command.sequence(), StoredResults.encode(codec, result));
+        SessionCalls.count(true);
         return new SessionReply.Done<>(result, false);
     }
 
@@ -370,6 +387,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
     private void replaceTable(SessionTable restored) {
         table = restored;
         changes = durable == null ? null : restored.recordChanges();
+        announce();
     }
 
     /** Returns the state machine that executes the commands, for queries and for invariants in tests. */

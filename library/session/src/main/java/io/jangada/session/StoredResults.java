@@ -2,6 +2,7 @@ package io.jangada.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.SessionCalls;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -22,7 +23,11 @@ final class StoredResults {
         } catch (OutOfMemoryError e) {
             throw e; // The other members store the result, so this table would differ from theirs.
         } catch (Throwable e) {
-            return result == null ? NULL : LOST;
+            if (result == null) {
+                return NULL;
+            }
+            SessionCalls.codecFailed(e);
+            return LOST;
         }
     }
 
@@ -36,6 +41,7 @@ final class StoredResults {
             R none = Collections.<R>singletonList(null).get(0);
             return new SessionReply.Done<>(Arrays.equals(stored, NULL) ? none : codec.decode(stored), true);
         } catch (Throwable e) {
+            SessionCalls.codecFailed(e);
             return lost("ResultCodec.decode threw " + e);
         }
     }

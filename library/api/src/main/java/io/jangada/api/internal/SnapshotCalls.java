@@ -66,7 +66,7 @@ public record SnapshotCalls(Path home, boolean shares) {
                 restoreFiles(machine, store, at.index(), at.term(), state.files());
             }
         } else {
-            try (InputStream state = store.open(at)) {
+            try (InputStream state = SessionCalls.watch(store.open(at))) {
                 machine.restore(at.index(), at.term(), state);
             }
         }

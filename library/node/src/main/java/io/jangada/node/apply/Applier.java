@@ -81,8 +81,9 @@ public final class Applier<R> extends SignalledWorker {
             EntrySkips skips) {
         super("apply");
         this.skips = skips;
+        skips.resume(start);
         skips.survey.measureWith(this::appliedIndex);
-        this.commands = new CommandChecks(stateMachine, ports.storage(), start, inbox);
+        this.commands = new CommandChecks(stateMachine, ports.storage(), start, inbox, skips.marks);
         this.ports = ports;
         this.inbox = inbox;
         this.trigger = trigger;
@@ -90,7 +91,7 @@ public final class Applier<R> extends SignalledWorker {
         digests.loaded(start.recovered().applied());
         this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, meters);
         this.restorer = new StateRestorer(stateMachine, ports, calls, trigger);
-        this.machine = new MachineCalls<>(stateMachine, calls, requests, restorer, skips);
+        this.machine = new MachineCalls<>(stateMachine, calls, requests, restorer, skips, commands);
         this.timer = new ApplyTimer(meters);
         this.lastIndex = start.stateMachineIndex();
         this.appliedIndex = start.stateMachineIndex();
@@ -370,7 +371,6 @@ public final class Applier<R> extends SignalledWorker {
         lastIndex = entry.index();
         lastTerm = entry.term();
         trigger.applied(entry);
-        commands.applied(entry);
         failReplaced();
         if (!skips.isOpen() && digests.applied(entry)) {
             endBatch();
@@ -400,8 +400,8 @@ public final class Applier<R> extends SignalledWorker {
 
     /** Makes the effects of the applied entries visible. */
     private void endBatch() {
+        machine.applyHeld();
         if (skips.isOpen()) {
-            machine.applyHeld();
             return;
         }
         boolean restoring = restorer.isOpen();
@@ -410,9 +410,11 @@ public final class Applier<R> extends SignalledWorker {
                 inbox.wake();
             }
             failReplaced();
+            commands.reportRefusals(lastIndex);
             timer.batchEnded(lastIndex - appliedIndex, lastIndex);
             appliedIndex = lastIndex;
         }
+        trigger.batches().end();
         requests.deliverResults();
         if (commands.isInDoubt()) {
             return;

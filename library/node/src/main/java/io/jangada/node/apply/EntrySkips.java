@@ -6,7 +6,9 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.compare.SkipSurvey;
+import io.jangada.node.disk.FolderMarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -15,6 +17,8 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,18 +33,21 @@ import org.slf4j.LoggerFactory;
  *   <li>A node with the setting waits before the command until a <em>skip record</em> for it is committed.
  *       {@link SkipSurvey} appends that record.
  *   <li>A node that reaches a record without having skipped its command stops. So do releases without this class.
- *   <li>No batch ends between the command and its record. So a stored state in that range has applied the command.
+ *   <li>No batch ends between the command and its record. So a stored state in that range has applied the command,
+ *       unless a file in the data folder records the skip. A state machine can store its state in each apply.
  * </ul>
  */
 public final class EntrySkips {
     private static final Logger LOG = LoggerFactory.getLogger(EntrySkips.class);
     private static final String PROPERTY = "jangada.skipEntries";
     private static final String FIND = "find";
+    private static final Pattern MARK = Pattern.compile("SKIPPED-(\\d{1,18})-(\\d{1,18})");
 
     private final GroupId group;
     private final Storage log;
     private final long lastAtStart;
     final SkipSurvey survey;
+    final FolderMarks marks;
     private final Set<String> codes = new LinkedHashSet<>();
     /** The indexes of the skipped commands whose records are not applied yet. */
     private final Set<Long> skipped = new HashSet<>();
@@ -51,12 +58,34 @@ public final class EntrySkips {
     private long searchedTo;
     private long searchedTerm;
 
-    public EntrySkips(GroupId group, Storage log, SkipSurvey survey) {
+    public EntrySkips(GroupId group, Storage log, SkipSurvey survey, FolderMarks marks) {
+        this.marks = marks;
         this.group = group;
         this.log = log;
         this.lastAtStart = log.recovered().lastIndex();
         this.survey = survey;
         add(System.getProperty(PROPERTY, ""));
+    }
+
+    /** Continues the skips that the stored state has passed without their records, and deletes the files of others. */
+    void resume(StartState start) {
+        SnapshotMeta snapshot = start.recovered().snapshot();
+        long saved = snapshot == null ? 0 : snapshot.index();
+        long stored = start.stateMachineIndex();
+        for (String name : marks.atStart()) {
+            Matcher mark = MARK.matcher(name);
+            if (!mark.matches()) {
+                continue;
+            }
+            long command = Long.parseLong(mark.group(1));
+            long record = Long.parseLong(mark.group(2));
+            // A snapshot between the two entries is from a member that has applied the command.
+            if (stored > 0 && stored < record && (saved >= record || (saved < command && command <= stored))) {
+                skipped.add(command);
+            } else if (!marks.write(name, false)) {
+                throw new IllegalStateException("Cannot delete " + marks.describe(name) + ". Check the disk");
+            }
+        }
     }
 
     /** Adds codes, separated by commas. Call it before the node runs. */
@@ -146,6 +175,7 @@ public final class EntrySkips {
             searchedTerm = entry.term();
             if (targetOf(entry) == waitingAt) {
                 LOG.warn(inGroup("skipping the command at index {}, as entry {} decides"), waitingAt, searchedTo);
+                marks.write("SKIPPED-" + waitingAt + "-" + searchedTo, true);
                 skipped.add(waitingAt);
                 waitingAt = 0;
             }
@@ -181,7 +211,6 @@ public final class EntrySkips {
 
     private String settingWith(String code) {
         Set<String> next = new LinkedHashSet<>(codes);
-        next.remove(FIND);
         next.add(code);
         return String.join(",", next);
     }

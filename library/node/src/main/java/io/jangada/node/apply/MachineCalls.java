@@ -39,6 +39,7 @@ final class MachineCalls<R> {
     private final StateRestorer restorer;
     private final List<Entry> held = new ArrayList<>();
     private final EntrySkips skips;
+    private final CommandChecks checks;
     private @Nullable String failedCall;
     /** The latest command of the current batch, and the number of its commands. */
     private @Nullable Entry lastCommand;
@@ -52,7 +53,9 @@ final class MachineCalls<R> {
             UserCalls calls,
             WaitingRequests<R> requests,
             StateRestorer restorer,
-            EntrySkips skips) {
+            EntrySkips skips,
+            CommandChecks checks) {
+        this.checks = checks;
         this.skips = skips;
         this.restorer = restorer;
         this.stateMachine = stateMachine;
@@ -98,6 +101,11 @@ final class MachineCalls<R> {
         if (isWitness() || skips.apply(entry)) {
             return;
         }
+        if (entry.type() == EntryType.COMMAND
+                || entry.type() == EntryType.RESTORE
+                || entry.epochMillis().isPresent()) {
+            restorer.trigger.batches().begin();
+        }
         if (entry.type() == EntryType.COMMAND) {
             lastCommand = entry;
             batchCommands++;
@@ -110,6 +118,7 @@ final class MachineCalls<R> {
             applyOther(entry);
         } else if (batching == null) {
             requests.applied(entry, applyCommand(entry));
+            checks.applied(entry);
         } else {
             held.add(entry);
         }
@@ -117,6 +126,7 @@ final class MachineCalls<R> {
 
     private R applyCommand(Entry entry) {
         calls.begin("StateMachine.apply");
+        checks.sessions.enter();
         try {
             return stateMachine.apply(entry.index(), entry.term(), entry.payload());
         } catch (Throwable e) {
@@ -126,6 +136,7 @@ final class MachineCalls<R> {
                     entry);
             throw e;
         } finally {
+            checks.sessions.exit();
             calls.end();
         }
     }
@@ -141,11 +152,13 @@ final class MachineCalls<R> {
             Entry command = commands.get(next++);
             requests.failReplaced(command.index() - 1);
             requests.applied(command, result);
+            checks.applied(command);
         }
     }
 
     private List<R> applyAll(BatchingStateMachine<R> target, List<Entry> commands) {
         calls.begin("BatchingStateMachine.applyAll");
+        checks.sessions.enter();
         try {
             List<R> results = target.applyAll(commands);
             if (results.size() != commands.size()) {
@@ -160,6 +173,7 @@ final class MachineCalls<R> {
                     commands.size() == 1 ? lastCommand : null);
             throw e;
         } finally {
+            checks.sessions.exit();
             calls.end();
         }
     }
@@ -251,7 +265,13 @@ final class MachineCalls<R> {
 
     void restore(SnapshotMeta snapshot) throws IOException {
         if (!isWitness()) {
-            restorer.restore(snapshot);
+            restorer.trigger.batches().begin();
+            checks.sessions.enter();
+            try {
+                restorer.restore(snapshot);
+            } finally {
+                checks.sessions.exit();
+            }
         }
     }
 }

@@ -20,6 +20,7 @@ import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.disk.AppliedBatches;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.request.RequestErrors;
@@ -64,6 +65,9 @@ public final class SnapshotTrigger {
     private long compactTo;
 
     private volatile boolean shrinks;
+    /** The {@code largeBefore} of a snapshot that must be taken again; -1 if there is none. */
+    private volatile long repeated = -1;
+
     /** See {@link EntrySkips#mayBeSkipped}. */
     LongPredicate mayBeSkipped = applied -> false;
 
@@ -88,7 +92,23 @@ public final class SnapshotTrigger {
         SnapshotMeta newest = start.recovered().snapshot();
         schedule.restart(newest == null ? 0 : newest.index());
         writer.startWith(newest);
+        writer.onRepeat(this::repeat);
         setPolicy(policy);
+    }
+
+    private void repeat(SnapshotWorker.Job job) {
+        repeated = job.largeBefore();
+        job.requests().forEach(this::enqueue);
+    }
+
+    private void enqueue(RequestFuture<SnapshotMeta> request) {
+        if (!requests.offer(request)) {
+            request.fail(RequestErrors.overloaded());
+        }
+    }
+
+    AppliedBatches batches() {
+        return writer.batches;
     }
 
     LocalDigests digests() {
@@ -104,9 +124,7 @@ public final class SnapshotTrigger {
     RequestFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
         RequestFuture<SnapshotMeta> future = new RequestFuture<>();
         future.attach(callbacks, null);
-        if (!requests.offer(future)) {
-            future.fail(RequestErrors.overloaded());
-        }
+        enqueue(future);
         return future;
     }
 
@@ -212,12 +230,13 @@ public final class SnapshotTrigger {
             writer.releaseEntries();
             compactTo = schedule.isWorthwhile(store) ? index : compactTo;
         }
-        boolean due = (schedule.check(index, clock, store) || compactTo > 0) && term > 0;
+        boolean due = (schedule.check(index, clock, store) || compactTo > 0 || repeated >= 0) && term > 0;
         if (appliedIndex < index || writer.isBusy() || (!due && requests.isEmpty())) {
             return;
         }
         List<RequestFuture<SnapshotMeta>> waiting = takeRequests();
-        long largeBefore = Math.max(tail.largeBefore(), compactTo);
+        long largeBefore = Math.max(tail.largeBefore(), Math.max(compactTo, repeated));
+        repeated = -1;
         compactTo = 0;
         Optional<SnapshotMeta> newest = store.newest();
         if (stateMachine instanceof Witness) {

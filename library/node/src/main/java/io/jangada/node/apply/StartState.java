@@ -107,7 +107,8 @@ public record StartState(
         if (held.isEmpty()) {
             return Optional.empty();
         }
-        try (StateSnapshot state = new GuardedState(held.get(), machine.sharesSnapshotFiles(), () -> false)) {
+        try (StateSnapshot state =
+                new GuardedState(held.get(), machine.sharesSnapshotFiles(), () -> false, () -> true)) {
             SnapshotMeta taken = store.take(lastApplied, termAt(log, lastApplied), membership, state);
             LOG.warn(
                     inGroup("the snapshot before the log is damaged. A new one of entry {} was taken"

@@ -40,11 +40,18 @@ public final class ClockSurvey {
     private long startMillis;
     private long askAtNanos;
     private long aheadMillis;
+    /** The part of {@link #aheadMillis} that a majority of all voters shows. */
+    private long provenMillis;
 
     ClockSurvey(Clock clock, Inbox<?> inbox, long firstNumber) {
         this.clock = clock;
         this.inbox = inbox;
         this.number = firstNumber;
+    }
+
+    /** Returns how much later than {@link #epochMillis} the time can be, because no majority agrees on it. */
+    public long uncertaintyMillis() {
+        return aheadMillis - provenMillis;
     }
 
     /** Returns the time in milliseconds since 1970, or -1 until the other voters have answered. */
@@ -97,6 +104,9 @@ public final class ClockSurvey {
                 || (turn.nowNanos() - startNanos >= turn.electionNanos()
                         && (answers.size() > 1 || (mayBeSilent && !known)))) {
             conclude(times.isEmpty() ? 0 : startMillis - times.get((times.size() - 1) / 2), turn);
+            int majority = voters.size() / 2 + 1;
+            long proven = times.size() < majority ? 0 : startMillis - times.get(majority - 1);
+            provenMillis = aheadMillis - proven <= TOLERANCE_MILLIS ? aheadMillis : Math.max(0, proven);
         } else if (turn.nowNanos() - startNanos >= turn.electionNanos()) {
             asks = false;
         } else if (turn.nowNanos() >= askAtNanos) {
@@ -110,7 +120,7 @@ public final class ClockSurvey {
     private void conclude(long differenceMillis, Turn turn) {
         if (differenceMillis > aheadMillis + TOLERANCE_MILLIS) {
             LOG.warn(
-                    inGroup("the clock of node {} is {} ms ahead of other voters, so sessions use their time."
+                    inGroup("the clock of node {} is {} ms ahead of other voters, so sessions can use their time."
                             + " Synchronize the clocks"),
                     turn.self(),
                     differenceMillis);

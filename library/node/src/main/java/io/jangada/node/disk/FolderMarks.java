@@ -30,13 +30,18 @@ public final class FolderMarks {
         UNCHECKED,
 
         /** The settings of an earlier start have removed this member. */
-        LEFT
+        LEFT,
+        /** The commands without a session in the log never had an effect. An operator can create this file. */
+        SESSIONS,
+        /** An operator confirms that the node runs without sessions, although its data has their format. */
+        NO_SESSIONS
     }
 
     private final Set<Mark> marks = EnumSet.noneOf(Mark.class);
     private final InstanceSetup.@Nullable Folder folder;
     private final BackgroundWorker worker;
     private final Inbox<?> inbox;
+    private final List<String> atStart;
 
     /** Without a folder, the marks end with the node. */
     public FolderMarks(@Nullable InstanceSetup setup, BackgroundWorker worker, Inbox<?> inbox) {
@@ -44,9 +49,11 @@ public final class FolderMarks {
         this.worker = worker;
         this.inbox = inbox;
         try {
-            List<String> names = folder == null ? List.of() : folder.list();
+            this.atStart = folder == null
+                    ? List.of()
+                    : folder.list().stream().filter(name -> !name.contains(".")).toList();
             Arrays.stream(Mark.values())
-                    .filter(mark -> names.contains(mark.name()))
+                    .filter(mark -> atStart.contains(mark.name()))
                     .forEach(marks::add);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -65,13 +72,25 @@ public final class FolderMarks {
     /** Changes a mark. The file is written before all later work of the {@link BackgroundWorker}. */
     public void set(Mark mark, boolean value) {
         if ((value ? marks.add(mark) : marks.remove(mark)) && folder != null) {
-            worker.submit(() -> {
-                try {
-                    folder.set(mark.name(), value);
-                } catch (IOException e) {
-                    LOG.warn(inGroup("cannot change {}, so a restart undoes that. Check the disk"), describe(mark), e);
-                }
-            });
+            worker.submit(() -> write(mark.name(), value));
+        }
+    }
+
+    /** Returns the files without an extension that existed at the start. */
+    public List<String> atStart() {
+        return atStart;
+    }
+
+    /** Creates or deletes a file on the calling thread, and returns whether that has succeeded. Thread-safe. */
+    public boolean write(String name, boolean exists) {
+        try {
+            if (folder != null) {
+                folder.set(name, exists);
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn(inGroup("cannot change {}, so a restart undoes that. Check the disk"), describe(name), e);
+            return false;
         }
     }
 

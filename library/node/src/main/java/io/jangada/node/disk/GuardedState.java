@@ -3,6 +3,7 @@ package io.jangada.node.disk;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.FileStamp;
+import io.jangada.api.internal.SnapshotCalls;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -17,11 +18,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot of a state machine as a store gets it. It fails if its content may be incomplete or from another index.
- *
- * @param shares whether the store may link the files. Otherwise they have no path, so the store copies them
- * @param abandoned true if the node is being closed, which must not wait for a large state
  */
-public record GuardedState(StateSnapshot state, boolean shares, BooleanSupplier abandoned) implements StateSnapshot {
+public final class GuardedState implements StateSnapshot {
+    private final StateSnapshot state;
+    private final boolean shares;
+    private final BooleanSupplier abandoned;
+    private final BooleanSupplier permitsCopy;
+    private @Nullable List<GuardedFile> listed;
+
+    /**
+     * Guards a state.
+     *
+     * @param shares whether the store may link the files. Otherwise they have no path, so the store copies them
+     * @param abandoned true if the node is being closed, which must not wait for a large state
+     * @param permitsCopy see {@link LiveFileCheck}. If it is false, {@link #files} fails and can be called again
+     */
+    public GuardedState(StateSnapshot state, boolean shares, BooleanSupplier abandoned, BooleanSupplier permitsCopy) {
+        this.state = state;
+        this.shares = shares;
+        this.abandoned = abandoned;
+        this.permitsCopy = permitsCopy;
+    }
+
     /** Names the method of the state that has thrown its cause. */
     public static final class CallFailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -40,8 +58,17 @@ public record GuardedState(StateSnapshot state, boolean shares, BooleanSupplier 
     @Override
     public List<StateFile> files() throws IOException {
         requireNotAbandoned();
+        List<GuardedFile> files = listed == null ? list() : listed;
+        listed = files;
+        if (files.stream().anyMatch(GuardedFile::mayBeLive) && !permitsCopy.getAsBoolean()) {
+            throw new IOException("the node checks the files, and then passes this state again");
+        }
+        return List.copyOf(files);
+    }
+
+    private List<GuardedFile> list() {
         try {
-            List<StateFile> files = new ArrayList<>();
+            List<GuardedFile> files = new ArrayList<>();
             for (StateFile file : state.files()) {
                 Path path = shares ? null : file.path().orElse(null);
                 files.add(new GuardedFile(this, file, path == null ? null : FileStamp.of(path)));
@@ -109,6 +136,11 @@ public record GuardedState(StateSnapshot state, boolean shares, BooleanSupplier 
 
     private record GuardedFile(
             GuardedState owner, StateFile file, @Nullable FileStamp stamp) implements StateFile {
+        boolean mayBeLive() {
+            Path folder = stamp == null ? null : stamp.file().toAbsolutePath().getParent();
+            return folder != null && !SnapshotCalls.isWorkFolder(String.valueOf(folder.getFileName()));
+        }
+
         @Override
         public String name() {
             return file.name();

@@ -21,6 +21,7 @@ import io.jangada.node.thread.SignalledWorker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ public final class SnapshotWorker extends SignalledWorker {
             List<RequestFuture<SnapshotMeta>> requests) {}
 
     public final LocalDigests digests;
+    public final AppliedBatches batches = new AppliedBatches();
     private final SnapshotStore store;
     private final Inbox<?> inbox;
     private final Observers observers;
@@ -54,6 +56,8 @@ public final class SnapshotWorker extends SignalledWorker {
     private volatile @Nullable Thread thread;
     private volatile boolean abandoned;
     private volatile Runnable finished = () -> {};
+    private volatile Consumer<Job> repeat = discarded -> {};
+    private volatile LiveFileCheck check = new LiveFileCheck(batches);
 
     public SnapshotWorker(
             SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters, LocalDigests digests) {
@@ -69,6 +73,11 @@ public final class SnapshotWorker extends SignalledWorker {
     /** Sets the callback that runs, on this worker's thread, when the next job can begin. */
     public void onFinished(Runnable callback) {
         finished = callback;
+    }
+
+    /** Sets the callback that gets a job whose snapshot must be taken again. */
+    public void onRepeat(Consumer<Job> callback) {
+        repeat = callback;
     }
 
     public void startWith(@Nullable SnapshotMeta recovered) {
@@ -102,38 +111,58 @@ public final class SnapshotWorker extends SignalledWorker {
     public long runOnce(long nowNanos) {
         thread = Thread.currentThread();
         Job current = job.get();
-        if (current != null) {
-            long startNanos = System.nanoTime();
-            try {
-                SnapshotMeta taken;
-                try (StateSnapshot state = current.state()) {
-                    taken = store.take(current.index(), current.term(), current.membership(), state);
-                    // Even if close() fails, because the store may have deleted the snapshot that the core knows.
-                    inbox.event(new Event.SnapshotTaken(taken, current.largeBefore()));
-                    reported = taken;
-                }
-                LOG.info(inGroup("took a snapshot at index {} of {} bytes"), taken.index(), taken.sizeBytes());
-
-                long nanos = System.nanoTime() - startNanos;
-                observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
-                meters.each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));
-                current.requests().forEach(future -> future.succeed(taken));
-            } catch (Throwable e) {
-                if (abandoned) {
-                    LOG.info(inGroup("stopped the snapshot at index {}: {}"), current.index(), e.getMessage());
-                } else {
-                    reportFailure(current.index(), String.valueOf(e), e);
-                }
-                Throwable cause = e instanceof GuardedState.CallFailedException ? e.getCause() : e;
-                fail(
-                        current,
-                        new SnapshotFailedException("the snapshot could not be written: " + e.getMessage(), cause));
-            }
+        boolean waits = current != null && !advance(current, nowNanos);
+        if (current != null && !waits) {
             job.set(null);
             finished.run();
         }
         digests.compute(() -> abandoned);
-        return Long.MAX_VALUE;
+        return waits ? nowNanos + LiveFileCheck.PAUSE_NANOS : Long.MAX_VALUE;
+    }
+
+    /** Returns whether the job has ended. */
+    private boolean advance(Job current, long nowNanos) {
+        if (check.advance(nowNanos) == LiveFileCheck.Step.REPEAT && !abandoned) {
+            discard(current);
+            repeat.accept(current);
+        } else if (!check.waits()) {
+            take(current);
+        }
+        return !check.waits();
+    }
+
+    private void take(Job current) {
+        long startNanos = System.nanoTime();
+        try {
+            SnapshotMeta taken;
+            try {
+                taken = store.take(current.index(), current.term(), current.membership(), current.state());
+            } catch (Throwable e) {
+                if (check.waits()) {
+                    return;
+                }
+                discard(current);
+                throw e;
+            }
+            // Even if close() fails, because the store may have deleted the snapshot that the core knows.
+            inbox.event(new Event.SnapshotTaken(taken, current.largeBefore()));
+            reported = taken;
+            current.state().close();
+            LOG.info(inGroup("took a snapshot at index {} of {} bytes"), taken.index(), taken.sizeBytes());
+
+            long nanos = System.nanoTime() - startNanos;
+            observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
+            meters.each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));
+            current.requests().forEach(future -> future.succeed(taken));
+        } catch (Throwable e) {
+            if (abandoned) {
+                LOG.info(inGroup("stopped the snapshot at index {}: {}"), current.index(), e.getMessage());
+            } else {
+                reportFailure(current.index(), String.valueOf(e), e);
+            }
+            Throwable cause = e instanceof GuardedState.CallFailedException ? e.getCause() : e;
+            fail(current, new SnapshotFailedException("the snapshot could not be written: " + e.getMessage(), cause));
+        }
     }
 
     private static void fail(Job job, RaftException why) {
@@ -154,17 +183,22 @@ public final class SnapshotWorker extends SignalledWorker {
         Job left = job.getAndSet(null);
         if (left != null) {
             fail(left, why.get());
-            try {
-                left.state().close();
-            } catch (Throwable e) {
-                LOG.warn(inGroup("closing the state of a snapshot that was not written failed"), e);
-            }
+            discard(left);
         }
     }
 
-    /** Returns a state for a {@link Job}. */
+    private static void discard(Job job) {
+        try {
+            job.state().close();
+        } catch (Throwable e) {
+            LOG.warn(inGroup("closing the state of a snapshot that was not written failed"), e);
+        }
+    }
+
+    /** Returns a state for the next {@link Job}. */
     public StateSnapshot guard(StateSnapshot state, boolean shares) {
-        return new GuardedState(state, shares, () -> abandoned);
+        check = new LiveFileCheck(batches);
+        return new GuardedState(state, shares, () -> abandoned, check::permitsCopy);
     }
 
     /** Logs, publishes and counts a failed snapshot. Thread-safe. */

@@ -157,9 +157,12 @@ final class CommandForwarder {
         if (limiter == null || !proposals.hasNext(status)) {
             return true;
         }
-        long epochMillis = applier.commands.holdsProposals(nowNanos)
+        long earliest = applier.commands.holdsProposals(nowNanos)
                 ? -1
                 : executor.checks.clocks.epochMillis(nowNanos, !features.isEmpty());
+        long latest = earliest + executor.checks.clocks.uncertaintyMillis();
+        long epochMillis =
+                earliest < 0 || earliest == latest ? earliest : applier.commands.chooseTime(earliest, latest, nowNanos);
         if (epochMillis < 0) {
             dueNanos = Math.min(dueNanos, nowNanos + SESSION_PAUSE_NANOS);
             return false;

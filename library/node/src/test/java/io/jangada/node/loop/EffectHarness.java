@@ -107,7 +107,7 @@ public final class EffectHarness {
                 trigger,
                 recovery,
                 meters,
-                new EntrySkips(config.group(), storage, checks.skips));
+                new EntrySkips(config.group(), storage, checks.skips, checks.marks()));
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
         executor = new EffectExecutor<>(
