@@ -78,14 +78,20 @@ class CarelessMachine implements StateMachine<String> {
             run.checks.committedPoison.add(line);
         }
         failIf(!line.matches("(ok|null|odd)\\d+") && !(fixed && line.startsWith("poison")));
-        if (run.has(Mistake.LIVE_FILE_IN_FOLDER)) {
-            CarelessRun.unchecked(() -> Files.write(file, image()));
-        }
+        writeLiveFile();
         return Collections.singletonList(line.startsWith("null") ? null : line).get(0);
     }
 
+    private void writeLiveFile() {
+        if (run.hasLiveFile()) {
+            CarelessRun.unchecked(() -> Files.write(file, image()));
+        }
+    }
+
     private byte[] image() {
-        return String.format("%-2000s", String.join(" ", lines)).getBytes(UTF_8);
+        // The size of a live file shows each change, because file times are not simulated.
+        return String.format(run.hasLiveFile() ? "%s " : "%-2000s", String.join(" ", lines))
+                .getBytes(UTF_8);
     }
 
     private static <T> T nothing() {
@@ -116,6 +122,7 @@ class CarelessMachine implements StateMachine<String> {
             return Optional.of(SnapshotFolder.write(folder -> Files.createLink(
                     Files.createDirectory(folder.resolve("sub")).resolve("data"), Files.write(file, image()))));
         }
+        writeLiveFile();
         return Optional.of(new Export(image()));
     }
 
@@ -131,6 +138,10 @@ class CarelessMachine implements StateMachine<String> {
         public List<StateFile> files() throws IOException {
             if (!run.usesFiles()) {
                 return List.of();
+            }
+            if (run.has(Mistake.LIVE_FILE)) {
+                run.events.add("LIVE_FILE");
+                return List.of(StateFile.at(file));
             }
             Files.write(file, image);
             failIf(run.makes(Mistake.WRITE_THROWS));
@@ -158,6 +169,7 @@ class CarelessMachine implements StateMachine<String> {
     private void load(byte[] image) {
         lines.clear();
         new String(image, UTF_8).strip().replace(' ', '\n').lines().forEach(lines::add);
+        writeLiveFile();
     }
 
     @Override

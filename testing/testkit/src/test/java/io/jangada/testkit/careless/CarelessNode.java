@@ -14,6 +14,8 @@ import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
@@ -45,6 +47,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -67,11 +71,16 @@ final class CarelessNode implements Transport {
     private final Membership first;
     private final Disk disk;
     private final List<Closeable> files = new ArrayList<>();
+    /** The time at which this process has reached each applied index. */
+    private final NavigableMap<Long, Long> appliedAtNanos = new TreeMap<>();
+
     private List<String> lines = List.of();
     private @Nullable Function<byte[], CompletableFuture<String>> client;
     private @Nullable MessageReceiver receiver;
     private long incarnation;
     private int starts;
+    private Runnable afterStep = () -> {};
+    private long inspectedIndex;
 
     CarelessNode(CarelessRun run, NodeId id, Membership first) {
         this.run = run;
@@ -118,10 +127,10 @@ final class CarelessNode implements Transport {
 
     private final class Time implements Clock, SessionClock {
         private final int start = starts;
-        private final boolean ahead;
+        private final long offsetMillis;
 
         Time(boolean ahead) {
-            this.ahead = ahead;
+            this.offsetMillis = ahead ? TWO_HOURS : isBehind() ? -TWO_HOURS : 0;
         }
 
         @Override
@@ -131,7 +140,7 @@ final class CarelessNode implements Transport {
 
         @Override
         public long epochMillis() {
-            return 1_000_000 + nanoTime() / 1_000_000 + (ahead ? TWO_HOURS : 0);
+            return 2 * TWO_HOURS + nanoTime() / 1_000_000 + offsetMillis;
         }
 
         @Override
@@ -142,6 +151,10 @@ final class CarelessNode implements Transport {
                 }
             });
         }
+    }
+
+    private boolean isBehind() {
+        return id.value() == 2 && run.has(Mistake.MEMBER_CLOCK_BEHIND);
     }
 
     void restart() {
@@ -171,6 +184,11 @@ final class CarelessNode implements Transport {
     }
 
     private void open(RaftNode<SessionReply<String>> started, Time time) {
+        if (isBehind() && run.checks.acknowledged.isEmpty()) {
+            // The first right clock would end an earlier session of this member.
+            time.after(1_000_000_000, () -> open(started, time));
+            return;
+        }
         SessionOptions options =
                 SessionOptions.DEFAULT.withMaxInFlight(2).withWaiting(true).withAttemptTimeout(Duration.ofSeconds(1));
         Session.open(started, options, time).whenComplete((session, failure) -> {
@@ -206,23 +224,60 @@ final class CarelessNode implements Transport {
         for (Worker worker : started.workers()) {
             if (!worker.roleName().equals("snapshot") || !run.makes(Mistake.SNAPSHOT_HANGS)) {
                 long[] planned = {Long.MAX_VALUE};
-                worker.onWork(() -> plan(worker, time, planned, time.nanoTime() + run.delay()));
+                long lagNanos = worker.roleName().equals("snapshot") && run.hasLiveFile() ? 40_000_000 : 0;
+                worker.onWork(() -> plan(worker, time, planned, time.nanoTime() + lagNanos + run.delay()));
                 plan(worker, time, planned, time.nanoTime());
             }
         }
+        appliedAtNanos.clear();
+        inspectedIndex = log.recovered().lastIndex();
+        afterStep = () -> inspect(started, log);
         node = started;
         return started;
     }
 
-    private static void plan(Worker worker, Time time, long[] planned, long atNanos) {
+    private void plan(Worker worker, Time time, long[] planned, long atNanos) {
         if (atNanos < planned[0]) {
             planned[0] = atNanos;
             time.after(atNanos - time.nanoTime(), () -> {
                 if (planned[0] == atNanos) {
                     planned[0] = Long.MAX_VALUE;
                     plan(worker, time, planned, Math.max(time.nanoTime() + 100_000, worker.runOnce(time.nanoTime())));
+                    afterStep.run();
                 }
             });
+        }
+    }
+
+    private void inspect(LocalNode<?> running, SegmentedLog log) {
+        if (fixed && skipEntries.isEmpty()) {
+            appliedAtNanos.putIfAbsent(running.status().appliedIndex(), run.clock.now());
+        } else if (!skipEntries.isEmpty()) {
+            for (Entry entry :
+                    CarelessRun.unchecked(() -> log.read(inspectedIndex + 1, inspectedIndex + 100, 1 << 20))) {
+                inspectedIndex = entry.index();
+                if (entry.type() == EntryType.RESTORE) {
+                    run.skipRecorded(this, entry, running.status().raft().leads());
+                }
+            }
+        }
+    }
+
+    /** Returns whether this process has applied an entry before this time, and still runs. */
+    boolean hasApplied(long index, long beforeNanos) {
+        return node != null
+                && node.status().failure() == null
+                && appliedAtNanos.tailMap(index).values().stream().anyMatch(at -> at < beforeNanos);
+    }
+
+    void takeSnapshot() {
+        if (node != null) {
+            node.takeSnapshot()
+                    .whenComplete((taken, failure) -> run.checks.require(
+                            run.has(Mistake.LIVE_FILE)
+                                    || !String.valueOf(failure).contains("has changed"),
+                            "OwnSnapshot",
+                            "the node has not copied a file: " + failure));
         }
     }
 

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.RaftNode;
 import io.jangada.core.config.Limits;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
@@ -13,11 +15,13 @@ import io.jangada.node.LocalNode;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.testkit.sim.Scheduler;
 import io.jangada.testkit.sim.SimRandom;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,8 +50,10 @@ final class CarelessRun {
     private final Set<Mistake> mistakes = EnumSet.noneOf(Mistake.class);
     private final List<String> trace = new ArrayList<>();
     private final Map<NodeId, String> lastErrors = new HashMap<>();
+    private final Map<LogPosition, Set<NodeId>> skipRecords = new HashMap<>();
     private final long maxDelayNanos;
     private long lastId = 3;
+    private long linksChangedNanos;
     private int commands;
     private int poisons;
 
@@ -59,11 +65,22 @@ final class CarelessRun {
         policy = new SnapshotPolicy(random.pick(List.of(4, 15, 1_000)), 1 << 20);
         limits = random.chance(0.3) ? Limits.DEFAULT.withMaxAppendBytes(200) : Limits.DEFAULT;
         maxDelayNanos = random.pick(List.of(500_000L, 10_000_000L));
-        Set<Mistake> frequent =
-                Set.of(Mistake.POISON, Mistake.PARTIAL_FIX, Mistake.MEMBER_CLOCK_AHEAD, Mistake.RESTORED_FILE_CHANGED);
+        Set<Mistake> frequent = Set.of(
+                Mistake.POISON,
+                Mistake.PARTIAL_FIX,
+                Mistake.MEMBER_CLOCK_AHEAD,
+                Mistake.RESTORED_FILE_CHANGED,
+                Mistake.LIVE_FILE);
         Stream.of(Mistake.values())
                 .filter(each -> random.chance(frequent.contains(each) ? 0.5 : 0.2))
                 .forEach(mistakes::add);
+        // Limits in docs/trust.md: one wrong clock, and a live file that each command writes.
+        if (!sessions || has(Mistake.MEMBER_CLOCK_AHEAD)) {
+            mistakes.remove(Mistake.MEMBER_CLOCK_BEHIND);
+        }
+        if (sessions || has(Mistake.LIVE_FILE_IN_FOLDER) || has(Mistake.SYMBOLIC_LINK)) {
+            mistakes.remove(Mistake.LIVE_FILE);
+        }
     }
 
     static <T> T unchecked(Callable<T> call) {
@@ -88,7 +105,11 @@ final class CarelessRun {
     }
 
     boolean usesFiles() {
-        return has(Mistake.SYMBOLIC_LINK) || has(Mistake.FILE_REWRITTEN) || has(Mistake.LIVE_FILE_IN_FOLDER);
+        return has(Mistake.SYMBOLIC_LINK) || has(Mistake.FILE_REWRITTEN) || hasLiveFile();
+    }
+
+    boolean hasLiveFile() {
+        return has(Mistake.LIVE_FILE) || has(Mistake.LIVE_FILE_IN_FOLDER);
     }
 
     long delay() {
@@ -106,12 +127,21 @@ final class CarelessRun {
         Membership first = Membership.ofVoters(NodeId.of(1), NodeId.of(2), NodeId.of(3));
         first.voters().forEach(id -> nodes.add(new CarelessNode(this, id, first)));
         try {
+            nodes.get(0).fixed = has(Mistake.POISON) && makes(Mistake.PARTIAL_FIX);
             nodes.forEach(CarelessNode::restart);
+            if (has(Mistake.MEMBER_CLOCK_BEHIND)) {
+                events.add("MEMBER_CLOCK_BEHIND");
+                nodes.get(2).close();
+                pass(5_000);
+            }
             requireService();
             for (int step = 0; step < 150 && checks.violation.isEmpty(); step++) {
                 CarelessNode chosen = random.pick(nodes);
                 while (random.chance(0.3)) {
                     chosen.propose(nextCommand());
+                }
+                if (random.chance(0.03)) {
+                    snapshotUnderLoad(chosen);
                 }
                 if (random.chance(0.1)) {
                     disturb(chosen);
@@ -120,6 +150,7 @@ final class CarelessRun {
                 pass(100);
             }
             nodes.forEach(each -> each.isolated = false);
+            linksChangedNanos = clock.now();
             requireService();
             deploy();
             requireService();
@@ -131,6 +162,36 @@ final class CarelessRun {
                     : checks.violation + "\n" + mistakes + " " + kind + "\n" + String.join("\n", trace);
         } finally {
             nodes.forEach(CarelessNode::close);
+        }
+    }
+
+    private void snapshotUnderLoad(CarelessNode chosen) {
+        chosen.takeSnapshot();
+        for (int i = 0; i < 6; i++) {
+            clock.after(i * 15_000_000L, () -> chosen.propose("ok" + ++commands));
+        }
+    }
+
+    /** Checks the decision to skip a command, and can deploy corrected code before the members learn of it. */
+    void skipRecorded(CarelessNode holder, Entry record, boolean leads) {
+        long command = -ByteBuffer.wrap(record.payload()).getLong(1);
+        Set<NodeId> holders =
+                skipRecords.computeIfAbsent(new LogPosition(record.index(), record.term()), key -> new HashSet<>());
+        long sinceNanos = clock.now() - 1_000_000_000;
+        if (leads && holders.isEmpty() && linksChangedNanos < sinceNanos && !holder.isolated) {
+            for (CarelessNode each : nodes) {
+                checks.require(
+                        each.isolated || !each.hasApplied(command, sinceNanos),
+                        "NoNeedlessSkip",
+                        each.id + " has applied entry " + command + " and is reachable");
+            }
+        }
+        if (holders.add(holder.id)
+                && holders.size() == nodes.size()
+                && !events.contains("PARTIAL_FIX")
+                && random.chance(0.5)) {
+            events.add("PARTIAL_FIX");
+            clock.after(0, this::deploy);
         }
     }
 
@@ -148,6 +209,7 @@ final class CarelessRun {
 
     private void disturb(CarelessNode chosen) {
         if (random.chance(0.3)) {
+            linksChangedNanos = clock.now();
             nodes.forEach(each -> each.isolated = each == chosen && !each.isolated);
             trace(chosen.id + " isolated: " + chosen.isolated);
             return;
@@ -235,6 +297,10 @@ final class CarelessRun {
                 each.restart();
             } else if (node != null && node.status().raft().leads()) {
                 changeMembers(node);
+                if (each.fixed && !nodes.get(1).skipEntries.isEmpty() && random.chance(0.1)) {
+                    // Only a leader that waits before a command decides to skip it.
+                    node.stepDown();
+                }
             }
         }
     }
