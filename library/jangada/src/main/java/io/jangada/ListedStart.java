@@ -114,7 +114,7 @@ final class ListedStart {
     /** A member with several addresses can report any of them as its own. */
     private static String hostAndPort(String text, String own, Site site) {
         InetSocketAddress address = site.read(text);
-        return address == null ? "" : site.hasAlternative(text, own) ? own : PeerSettings.normalized(address);
+        return address == null ? "" : site.hasOwnAlternative(text, own) ? own : PeerSettings.normalized(address);
     }
 
     private static SnapshotMeta store(Path backup, Membership members, SnapshotStore snapshots) {

@@ -1,12 +1,12 @@
 package io.jangada;
 
-import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.api.internal.MarkFolder;
 import io.jangada.storage.disk.Disk;
 import java.io.IOException;
 import java.util.List;
 
 /** The empty files with which a node keeps its verdicts in the data folder. */
-record MarkFiles(Disk folder) implements InstanceSetup.Folder {
+record MarkFiles(Disk folder) implements MarkFolder {
     @Override
     public String location() {
         return folder.location();

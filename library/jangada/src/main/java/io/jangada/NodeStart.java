@@ -59,7 +59,8 @@ final class NodeStart {
                     new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock());
             ports = site.portsOf(config, ports);
             InstanceSetup setup = ListedStart.setupOf(ports, settings, stores.initialState, opened.folder(), site);
-            LocalNode<R> node = NodeAssembly.factory().assemble(config, ports, stateMachine, site.newSeed(), setup);
+            LocalNode<R> node = (LocalNode<R>) NodeAssembly.factoryOf(LocalNode.class)
+                    .assemble(config, ports, stateMachine, site.newSeed(), setup);
             onFailure.add(node::close);
             node.skipEntries(settings.skippedEntries);
             if (initial.voters().size() == 1

@@ -10,7 +10,9 @@ import io.jangada.transport.AddressReader;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,5 +61,12 @@ record OwnSite(PeerSettings endpoint, @Nullable Executor executor) implements Si
         } else {
             node.start();
         }
+    }
+
+    @Override
+    public List<String> listenAddresses() {
+        return Stream.concat(Stream.ofNullable(endpoint.listen), endpoint.alsoListen.stream())
+                .map(PeerSettings::normalized)
+                .toList();
     }
 }

@@ -8,6 +8,7 @@ import io.jangada.node.NodeConfig;
 import io.jangada.transport.AddressReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Provides the identity, the connections, the clock and the threads of a node. */
@@ -32,11 +33,18 @@ interface Site {
         }
     }
 
-    default boolean hasAlternative(String text, String address) {
+    /** Returns the configured addresses to listen on, other than the one of {@code self}. */
+    default List<String> listenAddresses() {
+        return List.of();
+    }
+
+    /** Returns whether a further address in the text of a membership is one of this node. */
+    default boolean hasOwnAlternative(String text, String self) {
         try {
             return addressReader().readAlternatives(text).stream()
                     .map(PeerSettings::normalized)
-                    .anyMatch(address::equals);
+                    .anyMatch(
+                            address -> address.equals(self) || listenAddresses().contains(address));
         } catch (Throwable e) {
             return false;
         }

@@ -1,6 +1,7 @@
 package io.jangada.core.membership;
 
-import java.util.stream.LongStream;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The identity of a group after a recovery. It is a fixed distance above the previous one, so it names its predecessor
@@ -31,7 +32,11 @@ public final class Succession {
         return one == other || follows(one, other) || follows(other, one);
     }
 
-    public static LongStream predecessorsOf(long identity) {
-        return LongStream.rangeClosed(1, GENERATIONS).map(generations -> identity - generations * STEP);
+    public static List<Long> predecessorsOf(long identity) {
+        List<Long> all = new ArrayList<>();
+        for (int generations = 1; generations <= GENERATIONS; generations++) {
+            all.add(identity - generations * STEP);
+        }
+        return all;
     }
 }

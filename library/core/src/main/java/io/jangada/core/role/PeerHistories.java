@@ -74,7 +74,7 @@ final class PeerHistories {
     void appended(MembershipAt next) {
         early.removeIf(replaced -> replaced.index() >= next.index());
         if (early.size() < MAX_EARLY
-                && early.stream().allMatch(each -> each.membership().identity() == 0)) {
+                && (early.isEmpty() || early.get(early.size() - 1).membership().identity() == 0)) {
             early.add(next);
         }
     }
@@ -142,11 +142,12 @@ final class PeerHistories {
         if (context.membership().isMember(node)
                 && claimed.stage() == Stage.STARTED
                 && claimed.relationTo(own()) != Relation.SAME) {
-            early.stream()
-                    .filter(each -> claimed.relationTo(new Lineage(Stage.STARTED, each)) == Relation.SAME)
-                    .findFirst()
-                    .ifPresent(each ->
-                            context.out().send(new HistoryNotice(context.self(), node, Stage.STARTED, each, false)));
+            for (MembershipAt each : early) {
+                if (claimed.relationTo(new Lineage(Stage.STARTED, each)) == Relation.SAME) {
+                    context.out().send(new HistoryNotice(context.self(), node, Stage.STARTED, each, false));
+                    return;
+                }
+            }
         }
     }
 

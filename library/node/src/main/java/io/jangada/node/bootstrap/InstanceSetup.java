@@ -1,10 +1,9 @@
 package io.jangada.node.bootstrap;
 
+import io.jangada.api.internal.MarkFolder;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -27,14 +26,4 @@ public record InstanceSetup(
         UnaryOperator<String> reader,
         String recovery,
         @Nullable Function<Membership, CompletableFuture<SnapshotMeta>> seeder,
-        @Nullable Folder folder) {
-    /** The data folder. Its calls can block. */
-    public interface Folder {
-        String location();
-
-        List<String> list() throws IOException;
-
-        /** Durably creates or deletes an empty file. */
-        void set(String name, boolean exists) throws IOException;
-    }
-}
+        @Nullable MarkFolder folder) {}

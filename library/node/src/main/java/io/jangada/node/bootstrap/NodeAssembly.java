@@ -2,6 +2,7 @@ package io.jangada.node.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
@@ -16,7 +17,7 @@ public final class NodeAssembly {
 
     /** The private factory method of the node. */
     public interface Factory {
-        <R extends @Nullable Object> LocalNode<R> assemble(
+        <R extends @Nullable Object> RaftNode<R> assemble(
                 NodeConfig config, LocalNode.Ports ports, StateMachine<R> stateMachine, long seed, InstanceSetup setup);
     }
 
@@ -24,9 +25,9 @@ public final class NodeAssembly {
         installed = factory;
     }
 
-    public static Factory factory() {
+    public static Factory factoryOf(Class<?> node) {
         try {
-            MethodHandles.lookup().ensureInitialized(LocalNode.class);
+            MethodHandles.lookup().ensureInitialized(node);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

@@ -2,8 +2,7 @@ package io.jangada.node.compare;
 
 import io.jangada.api.StateComparison;
 import io.jangada.core.model.NodeId;
-import io.jangada.node.disk.FolderMarks;
-import io.jangada.node.disk.FolderMarks.Mark;
+import io.jangada.node.compare.FolderMarks.Mark;
 import java.util.List;
 
 /** Decides from the comparisons whether the state of this node may be trusted. Only for the thread of the loop. */

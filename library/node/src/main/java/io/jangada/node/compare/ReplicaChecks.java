@@ -10,7 +10,6 @@ import io.jangada.core.Raft;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.step.Effects;
 import io.jangada.node.NodeConfig;
-import io.jangada.node.disk.FolderMarks;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;

@@ -143,7 +143,7 @@ public final class BackgroundWorker extends SignalledWorker {
         }
     }
 
-    void submit(Runnable task) {
+    public void submit(Runnable task) {
         queue.add(task);
         wake();
     }

@@ -72,7 +72,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     final NodeConfig initialConfig;
     private final TimeEntries times;
     final Fitness fitness;
-    final Readiness readiness;
+    final InstanceDriver readiness;
     private @Nullable RestoreSteps restore;
     private volatile @Nullable Failure failure;
 
@@ -109,7 +109,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.clock = clock;
 
         this.initialConfig = config;
-        this.readiness = new Readiness(this, setup, seed);
+        this.readiness = new InstanceDriver(this, setup, seed);
         this.disk = new DiskHealth(config.raft().self());
         this.status = new PublishedStatus(
                 statusOf(Health.RUNNING, raft.status()), applier::appliedIndex, disk::status, callbacks);

@@ -29,10 +29,10 @@ import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.Stores;
 import io.jangada.node.compare.ComparisonBudget;
+import io.jangada.node.compare.FolderMarks;
 import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.BackgroundWorker;
-import io.jangada.node.disk.FolderMarks;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.observe.Meters;
@@ -93,7 +93,7 @@ public final class EffectHarness {
                 observers,
                 new CallbackExecutor(null),
                 new ComparisonBudget(),
-                new FolderMarks(null, background, inbox),
+                new FolderMarks(null, background::submit, inbox),
                 ports.clock());
         SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests);
         SnapshotTrigger trigger = new SnapshotTrigger(

@@ -1,8 +1,8 @@
-package io.jangada.node.disk;
+package io.jangada.node.compare;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
-import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.api.internal.MarkFolder;
 import io.jangada.node.request.Inbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,14 +39,14 @@ public final class FolderMarks {
     }
 
     private final Set<Mark> marks = EnumSet.noneOf(Mark.class);
-    private final InstanceSetup.@Nullable Folder folder;
-    private final BackgroundWorker worker;
+    private final @Nullable MarkFolder folder;
+    private final Executor worker;
     private final Inbox<?> inbox;
     private final List<String> atStart;
 
     /** Without a folder, the marks end with the node. */
-    public FolderMarks(@Nullable InstanceSetup setup, BackgroundWorker worker, Inbox<?> inbox) {
-        this.folder = setup == null ? null : setup.folder();
+    public FolderMarks(@Nullable MarkFolder folder, Executor worker, Inbox<?> inbox) {
+        this.folder = folder;
         this.worker = worker;
         this.inbox = inbox;
         try {
@@ -69,10 +70,10 @@ public final class FolderMarks {
         return "the file " + name + " in " + (folder == null ? "its data folder" : folder.location());
     }
 
-    /** Changes a mark. The file is written before all later work of the {@link BackgroundWorker}. */
+    /** Changes a mark. The file is written before all later work of the worker. */
     public void set(Mark mark, boolean value) {
         if ((value ? marks.add(mark) : marks.remove(mark)) && folder != null) {
-            worker.submit(() -> write(mark.name(), value));
+            worker.execute(() -> write(mark.name(), value));
         }
     }
 
@@ -99,13 +100,13 @@ public final class FolderMarks {
         if (folder == null) {
             action.run();
         } else {
-            worker.submit(() -> inbox.report(new Inbox.Task(action)));
+            worker.execute(() -> inbox.report(new Inbox.Task(action)));
         }
     }
 
     /** Runs an action on the loop if an operator has created this file. */
     public void ifExists(String name, Runnable action) {
-        worker.submit(() -> {
+        worker.execute(() -> {
             try {
                 if (folder != null && folder.list().contains(name)) {
                     inbox.report(new Inbox.Task(action));

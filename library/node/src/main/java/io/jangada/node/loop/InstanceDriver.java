@@ -16,8 +16,8 @@ import io.jangada.node.bootstrap.InstanceLife;
 import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.node.bootstrap.InstanceState;
 import io.jangada.node.bootstrap.InstanceState.May;
-import io.jangada.node.disk.FolderMarks;
-import io.jangada.node.disk.FolderMarks.Mark;
+import io.jangada.node.compare.FolderMarks;
+import io.jangada.node.compare.FolderMarks.Mark;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * Drives the {@link InstanceLife} of a node from the contact with its leader to its readiness, and enforces the
  * permissions of each state. Only for the thread of the loop.
  */
-final class Readiness {
-    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
+final class InstanceDriver {
+    private static final Logger LOG = LoggerFactory.getLogger(InstanceDriver.class);
     private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long LEAST_PAUSE_NANOS = 1_000_000;
 
@@ -55,7 +55,7 @@ final class Readiness {
     /** The commit index of the leader at the start of the catch-up; -1 while it is unknown. */
     private long neededIndex = -1;
 
-    Readiness(NodeLoop<?> loop, @Nullable InstanceSetup setup, long seed) {
+    InstanceDriver(NodeLoop<?> loop, @Nullable InstanceSetup setup, long seed) {
         this.loop = loop;
         this.marks = loop.executor.checks.marks();
         this.readId = new SplittableRandom(seed).nextLong() >>> 2;
