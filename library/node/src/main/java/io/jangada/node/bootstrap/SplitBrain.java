@@ -50,10 +50,10 @@ public final class SplitBrain {
     }
 
     private static boolean isStranger(InstanceReport own, InstanceReport other) {
-        // Two quorums of the same addresses overlap, so such groups are in different networks. The cluster id of
-        // servers
-        // depends on their first members, so it separates only lists.
-        return own.joinedAddresses().equals(other.joinedAddresses())
+        // Groups in which both addresses have joined are in different networks. The cluster id of servers depends on
+        // their first members, so it separates only lists.
+        return (own.joinedAddresses().contains(other.address())
+                        && other.joinedAddresses().contains(own.address()))
                 || (own.settings().listed()
                         && own.settings().cluster() != other.settings().cluster())
                 || !(names(own, other) || isPartOf(own, other));

@@ -19,6 +19,7 @@ class SplitBrainRuleTest {
         "another environment, a group=7 voters=abc leader=a, c group=8 voters=abc leader=c, false",
         "an erased first member, a list=a group=7 voters=a, b list=abc group=8 voters=abc leader=b, true",
         "an unnamed group, a list=a group=7 voters=a, b list=abc group=8 voters=Abc leader=b, false",
+        "a smaller environment, a group=7 voters=abcde leader=a, c group=8 voters=abc leader=c, false",
         "no other leader, a list=abc group=7 voters=a, b list=abc group=8 voters=Abc, false"
     })
     void aNodeStopsOnlyIfAServingGroupNamesItsOwn(String name, String own, String other, boolean stops) {
