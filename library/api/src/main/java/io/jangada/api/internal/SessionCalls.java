@@ -37,6 +37,11 @@ public final class SessionCalls {
         CURRENT.set(this);
     }
 
+    /** Keeps the rest of the current call from its node. */
+    public static void hide() {
+        CURRENT.set(null);
+    }
+
     public void exit() {
         CURRENT.set(null);
     }
