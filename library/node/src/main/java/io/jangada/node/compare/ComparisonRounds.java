@@ -205,7 +205,7 @@ final class ComparisonRounds {
         if (due && !loaded && local.probed && !status.leader().isNone()) {
             verdict.impossible();
         }
-        if (afterLoad.fires(loaded, turn)) {
+        if (afterLoad.fires(loaded, turn) && verdict.beginAttempt()) {
             long afterIndex = Math.max(Math.max(local.loadedIndex, comparedIndex), verdict.neededIndex());
             request(afterIndex, Long.MAX_VALUE, turn, (result, ended) -> verdict.attemptEnded());
         }

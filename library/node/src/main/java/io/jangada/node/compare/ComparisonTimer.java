@@ -5,12 +5,14 @@ import java.util.function.LongSupplier;
 /** The time of one kind of automatic comparison: after a delay, and then within the budget. Not thread-safe. */
 final class ComparisonTimer {
     private static final int ROUTINE_TIMEOUTS = 60;
+    private static final int FIRST_RETRY_TIMEOUTS = 8;
 
     private final boolean routine;
     private final ComparisonBudget budget;
     private final LongSupplier costNanos;
     private long dueNanos = Long.MAX_VALUE;
     private boolean reserved;
+    private int retryTimeouts;
 
     ComparisonTimer(boolean routine, ComparisonBudget budget, LongSupplier costNanos) {
         this.routine = routine;
@@ -22,7 +24,7 @@ final class ComparisonTimer {
         return dueNanos;
     }
 
-    /** Returns whether the comparison starts now. If it stays needed, the timer starts again with the longer delay. */
+    /** Returns whether the comparison starts now. If it stays needed, the timer starts again with a longer delay. */
     boolean fires(boolean needed, Turn turn) {
         long nowNanos = turn.nowNanos();
         if (!needed) {
@@ -38,7 +40,8 @@ final class ComparisonTimer {
         boolean fires = nowNanos >= dueNanos;
         if (fires || dueNanos == Long.MAX_VALUE) {
             reserved = false;
-            dueNanos = nowNanos + turn.electionNanos() * (routine || fires ? ROUTINE_TIMEOUTS : 0);
+            retryTimeouts = fires ? Math.min(2 * retryTimeouts + FIRST_RETRY_TIMEOUTS, ROUTINE_TIMEOUTS) : 0;
+            dueNanos = nowNanos + turn.electionNanos() * (routine ? ROUTINE_TIMEOUTS : retryTimeouts);
         }
         return fires;
     }

@@ -8,7 +8,7 @@ import java.util.List;
 /** Decides from the comparisons whether the state of this node may be trusted. Only for the thread of the loop. */
 public final class OwnVerdict {
     /** After this many attempts without a result, a comparison counts as impossible. */
-    private static final int ATTEMPTS = 3;
+    private static final int ATTEMPTS = 4;
 
     private final FolderMarks marks;
 
@@ -18,6 +18,7 @@ public final class OwnVerdict {
     private long passedIndex = -1;
     private long copiedIndex;
     private int attempts;
+    private boolean attempting;
 
     OwnVerdict(FolderMarks marks) {
         this.marks = marks;
@@ -58,7 +59,15 @@ public final class OwnVerdict {
         passedIndex = Math.max(passedIndex, neededIndex);
     }
 
+    /** Returns false while the previous attempt waits for a slow digest. */
+    boolean beginAttempt() {
+        boolean begins = !attempting;
+        attempting = true;
+        return begins;
+    }
+
     void attemptEnded() {
+        attempting = false;
         if (++attempts >= ATTEMPTS) {
             impossible();
         }

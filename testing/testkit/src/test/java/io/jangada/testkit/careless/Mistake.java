@@ -27,7 +27,7 @@ enum Mistake {
     SESSIONS_ADDED_LATER,
     CLIENT_CLOCK_AHEAD,
     MEMBER_CLOCK_AHEAD,
-    /** The clock of the second member is behind, and the third member starts late. */
+    /** The clock of the second member is slow, and the third member starts late. */
     MEMBER_CLOCK_BEHIND,
     /** {@code files()} returns the file that each command writes. */
     LIVE_FILE
