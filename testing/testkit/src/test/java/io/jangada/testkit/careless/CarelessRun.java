@@ -189,7 +189,9 @@ final class CarelessRun {
         if (holders.add(holder.id)
                 && holders.size() == nodes.size()
                 && !events.contains("PARTIAL_FIX")
-                && random.chance(0.5)) {
+                && random.chance(0.5)
+                // This can cost a member, and so needs the end of an earlier replacement.
+                && isComplete()) {
             events.add("PARTIAL_FIX");
             clock.after(0, this::deploy);
         }
