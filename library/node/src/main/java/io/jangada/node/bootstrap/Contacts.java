@@ -37,7 +37,7 @@ public final class Contacts {
                         heard -> heard != null && heard.report.hasFolderOf(other) && heard.report.run() == other.run());
     }
 
-    /** Returns whether a recovered group answers at the address of this instance, which it so cannot reach. */
+    /** Returns whether a recovered group has the address of this instance, and so cannot reach it. */
     public boolean hasLostItsName(InstanceReport own) {
         Heard heard = answers.get(own.address());
         return heard != null && SplitBrain.yields(own, heard.report);
