@@ -13,6 +13,7 @@ ROOT = Path(__file__).resolve().parents[2]
 CODE_BLOCK = r"^ *```(?s:.*?)^ *```"
 # Matches a code block, or the start (1) and the path (2) of an inline link or of a link definition.
 LINK = re.compile(CODE_BLOCK + r"|(]\(|^\[[^]]+]: )(?!\w+:)([^)#\s]+)", re.M)
+TASKS = "| task | pages |"
 ITEM = re.compile(r" *([*-]|\d+\.) +")
 # The search takes each word of a query as a prefix, so the "a" of "add a member" would find "authentication".
 SEARCH_WORKER = """Worker = class extends Worker {
@@ -41,7 +42,13 @@ def navigation(entry):
     names = [path.name + "/" * path.is_dir() for path in folder.iterdir()
              if path.suffix == ".md" or any(path.glob("*.md"))]
     names.sort(key=lambda name: (name != "README.md", index.find("(" + name), name))
-    return navigation([entry + name for name in names])
+    if TASKS not in index:
+        return navigation([entry + name for name in names])
+    menu = [entry + "README.md"]
+    for task, links in re.findall(r"^\| (.+?) \| (.+)", index.split(TASKS)[1], re.M):
+        pages = [entry + name for name in names if "(" + name in links]
+        menu.append({task: pages if len(pages) > 1 else pages[0]})
+    return navigation(menu)
 
 
 def title_of(folder):

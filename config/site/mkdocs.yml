@@ -8,6 +8,7 @@ extra_css: [assets/site.css]
 extra: {polyfills: [search/offline.js]}
 
 # A folder stands for its pages, in the order in which its README.md links to them.
+# If that page has a table of tasks, each row becomes a section of the menu.
 nav:
   - Overview: [README.md, docs/concepts.md, docs/trust.md, SECURITY.md, docs/performance.md, docs/upgrading.md,
                CHANGELOG.md, docs/dependencies.md, examples/README.md, docs/README.md]
