@@ -8,6 +8,7 @@ module io.jangada.core {
     exports io.jangada.core.config;
     exports io.jangada.core.membership to
             io.jangada.admin,
+            io.jangada.api,
             io.jangada.backup,
             io.jangada.node,
             io.jangada.storage,

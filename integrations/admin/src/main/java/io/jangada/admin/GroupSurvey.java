@@ -5,6 +5,7 @@ import io.jangada.admin.AdminWire.Guard;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.admin.HostReport.Replica;
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.FirstIdentity;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
@@ -184,7 +185,9 @@ record GroupSurvey(
             // An empty group gets its identity with an entry, so only a group from a backup has one before that.
             boolean firstKnown =
                     identity != 0 || (replica != null && replica.members().index() == 0);
-            if (!known.isNone() && ((identity == 0 && !sameMembers) || (firstKnown && known.identity() != identity))) {
+            if (!known.isNone()
+                    && ((identity == 0 && !sameMembers)
+                            || (firstKnown && !FirstIdentity.continues(known.identity(), identity)))) {
                 throw new AdminException(
                         "Cannot create group " + group + ": host " + host.id()
                                 + " has a group with this id, on the hosts "

@@ -3,6 +3,7 @@ package io.jangada.api.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
@@ -30,5 +31,10 @@ public final class FirstIdentity {
         String facts = backup.fingerprint() + " " + backup.index() + " " + backup.term() + " " + group + " "
                 + new TreeSet<>(members);
         return UUID.nameUUIDFromBytes(facts.getBytes(UTF_8)).getLeastSignificantBits();
+    }
+
+    /** Returns whether a group has an earlier identity, or has had it before a recovery. */
+    public static boolean continues(long current, long earlier) {
+        return current == earlier || Succession.follows(current, earlier);
     }
 }

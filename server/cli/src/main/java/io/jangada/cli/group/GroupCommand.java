@@ -361,8 +361,10 @@ public final class GroupCommand implements Runnable {
             SnapshotMeta meta = content.meta();
             long source = meta.membership().membership().identity();
             return (name.matches(BACKUP_NAME) && !name.equals(group + SUFFIX))
-                    || ((content.namesOtherGroup(group) || (source != 0 && source != members.identity()))
-                            && FirstIdentity.of(meta, group, members.members()) != members.identity());
+                    || ((content.namesOtherGroup(group)
+                                    || (source != 0 && !FirstIdentity.continues(members.identity(), source)))
+                            && !FirstIdentity.continues(
+                                    members.identity(), FirstIdentity.of(meta, group, members.members())));
         }
     }
 

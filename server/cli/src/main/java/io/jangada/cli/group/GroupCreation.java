@@ -4,6 +4,7 @@ import io.jangada.admin.AdminException;
 import io.jangada.admin.GroupAdmin;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.FirstIdentity;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -104,7 +105,7 @@ final class GroupCreation {
         Path previous = replaced.resolve(backup.getFileName());
         if (source == 0
                 || before.getOrDefault(group, Map.of()).values().stream()
-                        .noneMatch(members -> members.identity() == source)) {
+                        .noneMatch(members -> FirstIdentity.continues(members.identity(), source))) {
             create(group, backup);
         } else if (Files.exists(previous)) {
             options.fail("Group " + group + " is unchanged: " + previous + " shows an earlier attempt"

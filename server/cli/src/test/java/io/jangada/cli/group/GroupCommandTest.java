@@ -11,12 +11,18 @@ import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.cli.Main;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.storage.NodeFolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +85,27 @@ final class GroupCommandTest {
             assertThat(replica.get("snapshot_bytes").getAsLong()).isEqualTo(5);
             assertThat(replica.get("voters").toString()).isEqualTo("[\"b\"]");
             assertThat(run(0, server, "host list")).contains("replicas", "h:1");
+        }
+    }
+
+    @Test
+    void aBackupFromBeforeARecoveryBelongsToTheGroup(@TempDir Path folder) throws IOException {
+        Path backups = folder.resolve("backups");
+        try (RaftHost host = host(folder.resolve("data"));
+                AdminServer server = AdminServer.forHost(host).start("127.0.0.1:0")) {
+            run(0, server, "group create 2a --on b");
+            run(0, server, "group backup " + backups);
+            MembershipStep lost = new MembershipStep.AddLearner(NodeId.of(12), MemberInfo.at("lost:1"));
+            host.node(new GroupId(42))
+                    .orElseThrow()
+                    .changeMembership(MembershipChange.of(lost), Duration.ofMinutes(1))
+                    .join();
+        }
+        NodeFolder.at(folder.resolve("data/groups/2a")).keepOnly(List.of(NodeId.of(11)));
+        try (RaftHost host = host(folder.resolve("data"));
+                AdminServer server = AdminServer.forHost(host).start("127.0.0.1:0")) {
+            assertThat(run(0, server, "group restore " + backups + " --on b")).contains("Replaced the state");
+            run(0, server, "group rollback 2a " + backups.resolve("2a.snapshot") + " --yes");
         }
     }
 }
