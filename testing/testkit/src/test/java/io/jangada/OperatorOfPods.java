@@ -53,6 +53,34 @@ final class OperatorOfPods {
                 settle();
             }
         }
+        if (group.listed && pods.size() == 3 && random.chance(0.3)) {
+            replaceAddress();
+        }
+    }
+
+    /** One rollout removes an address and lists another one, whose pod starts at any step. */
+    private void replaceAddress() {
+        happens("address replaced");
+        OperatedMachine old = pods.remove(random.below(3));
+        Release release = old.release;
+        pods.add(random.below(3), world.newMachine(0, 4));
+        group.mustServe = false;
+        MemberList list = MemberList.of(
+                        pods.stream().map(OperatedMachine::address).toList())
+                .removing(List.of(old.address()));
+        for (OperatedMachine pod : pods) {
+            pod.settings = builder -> builder.members(list.self(pod.address()));
+            deploy(pod, release, false);
+            group.awaitReady(List.of(pod));
+            world.pause();
+        }
+        world.require(
+                world.await(20_000, () -> pods.stream()
+                        .allMatch(pod -> pod.members().members().size() == 3)),
+                "Healing",
+                old + " is still a member");
+        old.kill();
+        settle();
     }
 
     private void settle() {

@@ -87,6 +87,7 @@ public class OperatorSimulationTest {
                         "new addresses",
                         "second history",
                         "surge",
+                        "address replaced",
                         "wrong release",
                         "rollback",
                         "stale record",

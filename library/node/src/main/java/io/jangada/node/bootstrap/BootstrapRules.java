@@ -136,14 +136,7 @@ public final class BootstrapRules {
         if (!own.equals(answers.get(own.address())) || problems.containsKey(own.address())) {
             return waitFor("its own address, at which another instance answers. Correct the address, or stop that one");
         }
-        List<InstanceReport> withData = answers.values().stream()
-                .filter(other -> !other.lineage().isEmpty())
-                .sorted(Comparator.comparing(InstanceReport::leads)
-                        .thenComparing(InstanceReport::serves)
-                        .thenComparingLong(InstanceReport::commitIndex)
-                        .thenComparingLong(InstanceReport::lastIndex)
-                        .reversed())
-                .toList();
+        List<InstanceReport> withData = withDataBestFirst();
         if (withData.isEmpty()) {
             return settings.leaves() ? new Decision(Action.NOTHING, "", own) : bootstrap();
         }
@@ -164,6 +157,19 @@ public final class BootstrapRules {
             return waitFor("a restart without the recovery code, because the group has its quorum");
         }
         return best.leads() ? follow(best) : withoutLeader(best, recovery);
+    }
+
+    /** Orders logs as an election does (§5.4.1). A commit index can lag, so it only replaces an unknown last term. */
+    private List<InstanceReport> withDataBestFirst() {
+        List<InstanceReport> all = new ArrayList<>(answers.values());
+        all.removeIf(other -> other.lineage().isEmpty());
+        boolean hasTerms = all.stream().allMatch(other -> other.lastTerm() > 0);
+        all.sort(Comparator.comparing(InstanceReport::leads)
+                .thenComparing(InstanceReport::serves)
+                .thenComparingLong(hasTerms ? InstanceReport::lastTerm : InstanceReport::commitIndex)
+                .thenComparingLong(InstanceReport::lastIndex)
+                .reversed());
+        return all;
     }
 
     private Decision bootstrap() {
@@ -248,6 +254,12 @@ public final class BootstrapRules {
         List<NodeId> remaining = new ArrayList<>(leader.members().voters());
         List<MembershipStep> steps = stepsFor(own, leader);
         boolean shrinks = remaining.removeIf(voter -> steps.contains(new MembershipStep.Remove(voter)));
+        // New members wait for a moved voter, so that voter cannot wait for them.
+        boolean moves = steps.stream().anyMatch(MembershipStep.Describe.class::isInstance);
+        if (shrinks && !moves && remaining.size() < Math.min(3, settings.named().size())) {
+            return "the new members of " + settings.named() + ", because the voters that remain after the removal, "
+                    + leader.addresses(remaining::contains) + ", tolerate no loss. Start them" + details();
+        }
         return !shrinks || hasQuorum(Membership.ofVoters(remaining), leader)
                 ? null
                 : "a quorum of the voters that remain after the removal, " + leader.addresses(remaining::contains)

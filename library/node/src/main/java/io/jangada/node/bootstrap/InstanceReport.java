@@ -31,6 +31,7 @@ import java.util.zip.CRC32C;
  * @param lineage its membership, in which each address has the form {@code host:port}
  * @param request the membership that its leader should change for this instance; {@link #NO_REQUEST} for none
  * @param run a random number for each start, which distinguishes copies of one data folder; 0 for release 0.5.0
+ * @param lastTerm the term of its last entry; 0 for release 0.5.0
  */
 public record InstanceReport(
         InstanceSettings settings,
@@ -43,7 +44,8 @@ public record InstanceReport(
         long lastIndex,
         MembershipAt request,
         long run,
-        boolean hasRecoveryCode) {
+        boolean hasRecoveryCode,
+        long lastTerm) {
     public static final MembershipAt NO_REQUEST = new MembershipAt(0, Membership.NONE);
 
     public String address() {
@@ -166,6 +168,7 @@ public record InstanceReport(
             write(request, out);
             out.writeLong(run);
             out.writeBoolean(hasRecoveryCode);
+            out.writeLong(lastTerm);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -208,7 +211,8 @@ public record InstanceReport(
                     in.readLong(),
                     membership(in),
                     in.available() > 0 ? in.readLong() : 0,
-                    in.read() > 0);
+                    in.read() > 0,
+                    in.available() >= Long.BYTES ? in.readLong() : 0);
         } catch (IOException e) {
             throw new IllegalArgumentException("its report is damaged", e);
         }

@@ -119,7 +119,8 @@ final class PeerSurvey {
                 lastIndex,
                 request,
                 run,
-                !setup.recovery().isEmpty());
+                !setup.recovery().isEmpty(),
+                loop.raft.termAt(status.lastIndex()));
     }
 
     /** Starts a round if one is due. Returns the time of the next call. */

@@ -78,4 +78,29 @@ class BootstrapRulesTest {
         assertThat(BootstrapRules.stepsFor(ReportText.parse("a list=a remove=b" + LED), leader))
                 .containsExactly(new MembershipStep.Remove(previous));
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "committed=5 entries=6 lastTerm=1, committed=2 entries=9 lastTerm=1",
+        "committed=5 entries=9 lastTerm=1, committed=5 entries=7 lastTerm=2",
+        "committed=2 entries=2 lastTerm=1, committed=5 entries=5"
+    })
+    void theAdviceNamesTheSurvivorWithTheLatestLog(String worse, String better) {
+        Decision decision = decide("a group=7 voters=abcde " + worse + "; b group=7 voters=abcde " + better, "");
+        assertThat(decision.waitingFor()).contains("let b continue alone");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a list=abd remove=c, abc, WAIT",
+        "c list=abd remove=c, abc, WAIT",
+        "d list=def remove=abc, abcd, WAIT",
+        "a list=abd remove=c, abcd, REQUEST_CHANGE",
+        "a list=ab remove=c, abc, REQUEST_CHANGE"
+    })
+    void aRemovalWaitsForTheNewMembers(String own, String voters, Action action) {
+        String group = " group=7 leader=a voters=" + voters;
+        assertThat(decide(own + group + "; a" + group + "; b" + group, "").action())
+                .isEqualTo(action);
+    }
 }

@@ -23,13 +23,15 @@ class InstanceReportTest {
     @Test
     void aLaterVersionMayAddBytes() {
         assertThat(InstanceReport.decode(bytes)).isEqualTo(report);
+        InstanceReport withTerm = ReportText.parse("a lastTerm=3");
+        assertThat(InstanceReport.decode(withTerm.encode())).isEqualTo(withTerm);
         assertThat(InstanceReport.decode(withChecksum(Arrays.copyOf(bytes, bytes.length + 9))))
                 .isEqualTo(report);
     }
 
     @Test
     void aTruncatedReportIsRejected() {
-        for (int length = 0; length < bytes.length - 9; length++) {
+        for (int length = 0; length < bytes.length - 17; length++) {
             byte[] part = Arrays.copyOf(bytes, length);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> InstanceReport.decode(part.length < Integer.BYTES ? part : withChecksum(part)));
@@ -50,8 +52,8 @@ class InstanceReportTest {
     }
 
     @Test
-    void aReportOfAnEarlierReleaseLacksTheLastTwoFields() {
-        assertThat(InstanceReport.decode(withChecksum(Arrays.copyOf(bytes, bytes.length - 9))))
+    void aReportOfAnEarlierReleaseLacksTheLastThreeFields() {
+        assertThat(InstanceReport.decode(withChecksum(Arrays.copyOf(bytes, bytes.length - 17))))
                 .isEqualTo(report);
     }
 }

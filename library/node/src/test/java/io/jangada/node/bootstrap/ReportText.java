@@ -47,11 +47,12 @@ final class ReportText {
                 new Lineage(group == 0 ? Stage.EMPTY : Stage.IDENTIFIED, new MembershipAt(index, members)),
                 leader.isEmpty() ? NodeId.NONE : id(group, leader.charAt(0)),
                 number(text, "term"),
-                index,
-                index,
+                index + number(text, "committed"),
+                index + number(text, "entries"),
                 InstanceReport.NO_REQUEST,
                 0,
-                text.contains(" code"));
+                text.contains(" code"),
+                number(text, "lastTerm"));
     }
 
     static NodeId id(long group, int address) {

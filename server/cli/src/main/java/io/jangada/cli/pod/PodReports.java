@@ -58,6 +58,7 @@ record PodReports(PodName self, int replicas) {
                 0,
                 InstanceReport.NO_REQUEST,
                 0,
-                false);
+                false,
+                0);
     }
 }
