@@ -14,9 +14,11 @@ import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts a new group from a backup. The identity of the group is derived from the backup, so members that have started
@@ -56,7 +58,7 @@ final class InitialState {
                 result = stores.open(owner, machine::lastApplied, files);
             }
             fill(backup, members, result.snapshots(), folder, machine);
-        } else if (identityIn(result.snapshots()) != members.identity()) {
+        } else if (!FirstIdentity.continues(identityIn(result.snapshots()), members.identity())) {
             throw new IOException("Cannot start from " + backup + ": "
                     + (unused
                             ? "the state machine has data. Start it with empty storage"
@@ -95,11 +97,26 @@ final class InitialState {
             SnapshotMeta at = source.meta();
             restore(machine, store, source.storeIn(store, at.index(), at.term(), new MembershipAt(0, members)));
         } catch (IOException e) {
-            Resources undo = new Resources();
-            undo.add(() -> deleteSnapshots(folder));
-            undo.closeAfter(e);
-            throw failure(backup, e);
+            throw undone(backup, folder, e);
         }
+    }
+
+    /** Returns a stored backup if the state machine accepts it, and otherwise deletes it. */
+    static SnapshotMeta tested(
+            Path backup, SnapshotMeta at, SnapshotStore store, @Nullable Disk folder, StateMachine<?> machine) {
+        try {
+            restore(machine, store, at);
+            return at;
+        } catch (IOException e) {
+            throw new UncheckedIOException(folder == null ? e : undone(backup, folder, e));
+        }
+    }
+
+    private static IOException undone(Path backup, Disk folder, IOException why) {
+        Resources undo = new Resources();
+        undo.add(() -> deleteSnapshots(folder));
+        undo.closeAfter(why);
+        return failure(backup, why);
     }
 
     private static void restore(StateMachine<?> machine, SnapshotStore store, SnapshotMeta at) throws IOException {

@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.StateMachine;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
@@ -60,7 +61,12 @@ final class ListedStart {
 
     /** Returns the settings and the files for the life cycle of a node. */
     static InstanceSetup setupOf(
-            LocalNode.Ports ports, NodeSettings settings, @Nullable Path initialState, @Nullable Disk folder, Site site)
+            LocalNode.Ports ports,
+            NodeSettings settings,
+            @Nullable Path initialState,
+            @Nullable Disk folder,
+            Site site,
+            StateMachine<?> machine)
             throws IOException {
         Map<NodeId, String> peers = new HashMap<>(settings.addresses);
         peers.replaceAll((node, address) -> PeerSettings.normalized(address));
@@ -88,8 +94,11 @@ final class ListedStart {
                 list == null ? "" : list.recovery,
                 backup == null
                         ? null
-                        : members -> CompletableFuture.supplyAsync(
-                                () -> store(backup, members, ports.snapshots()), site::runInBackground),
+                        : (members, applier) -> CompletableFuture.supplyAsync(
+                                        () -> store(backup, members, ports.snapshots()), site::runInBackground)
+                                .thenApplyAsync(
+                                        at -> InitialState.tested(backup, at, ports.snapshots(), folder, machine),
+                                        applier),
                 folder == null ? null : new MarkFiles(folder));
     }
 

@@ -58,7 +58,8 @@ final class NodeStart {
             LocalNode.Ports ports =
                     new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock());
             ports = site.portsOf(config, ports);
-            InstanceSetup setup = ListedStart.setupOf(ports, settings, stores.initialState, opened.folder(), site);
+            InstanceSetup setup =
+                    ListedStart.setupOf(ports, settings, stores.initialState, opened.folder(), site, stateMachine);
             LocalNode<R> node = (LocalNode<R>) NodeAssembly.factoryOf(LocalNode.class)
                     .assemble(config, ports, stateMachine, site.newSeed(), setup);
             onFailure.add(node::close);

@@ -8,6 +8,7 @@ import io.jangada.HostBuilder;
 import io.jangada.Jangada;
 import io.jangada.Lines;
 import io.jangada.LocalNetwork;
+import io.jangada.MemberList;
 import io.jangada.RaftHost;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
@@ -29,6 +30,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -188,5 +191,38 @@ class InitialStateTest {
         assertThatThrownBy(single(data, new Lines()).initialState(backupOf("other"))::start)
                 .hasMessageContaining("another state");
         requireLines(lines -> single(data, lines).initialState(right), "right");
+    }
+
+    @Test
+    void aRecoveredGroupStillAcceptsItsInitialState() throws IOException {
+        Function<Lines, Jangada<String>> builder =
+                lines -> single(volume, lines).peer(2, "n2:1").initialState(right);
+        builder.apply(new Lines()).start().close();
+        NodeFolder.at(volume).keepOnly(List.of(SELF));
+        try (RaftNode<String> node = builder.apply(new Lines()).start()) {
+            node.propose("later".getBytes(UTF_8), MINUTE).join();
+            node.takeSnapshot().join();
+        }
+        requireLines(builder, "right", "later");
+    }
+
+    @Test
+    void aWrongBackupLeavesTheFolderOfAListUsable() throws IOException {
+        Function<Lines, Jangada<String>> builder = lines -> Jangada.builder(lines)
+                .members(MemberList.of(List.of("n1:1")).self("n1:1"))
+                .network(new LocalNetwork())
+                .directory(volume);
+        Path foreign = folder.resolve("foreign");
+        PortableSnapshot.write(StateSnapshot.of(new byte[3]), foreign);
+        try (RaftNode<String> node =
+                builder.apply(new Lines()).initialState(foreign).start()) {
+            CompletableFuture<Throwable> failure = new CompletableFuture<>();
+            node.onStatusChange(status -> Optional.ofNullable(status.failure()).ifPresent(failure::complete));
+            assertThat(failure.join()).hasStackTraceContaining("EOFException");
+        }
+        try (RaftNode<String> node =
+                builder.apply(new Lines()).initialState(right).start()) {
+            assertThat(node.propose(new byte[1], MINUTE).join()).isEqualTo("2");
+        }
     }
 }

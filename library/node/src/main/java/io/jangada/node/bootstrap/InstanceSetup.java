@@ -6,7 +6,8 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param peers the configured address of each id
  * @param reader returns the {@code host:port} in the address text of a membership, or ""
  * @param recovery the {@link InstanceReport#recoveryCode} of the instance that continues without a quorum, or ""
- * @param seeder stores the initial state as a snapshot with these members; null for an empty group
+ * @param seeder stores the initial state as a snapshot with these members, and tests it on the executor of the state
+ *     machine; null for an empty group
  */
 public record InstanceSetup(
         InstanceSettings settings,
@@ -25,5 +27,5 @@ public record InstanceSetup(
         Map<NodeId, String> peers,
         UnaryOperator<String> reader,
         String recovery,
-        @Nullable Function<Membership, CompletableFuture<SnapshotMeta>> seeder,
+        @Nullable BiFunction<Membership, Executor, CompletableFuture<SnapshotMeta>> seeder,
         @Nullable MarkFolder folder) {}

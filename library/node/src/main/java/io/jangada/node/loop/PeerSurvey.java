@@ -1,5 +1,6 @@
 package io.jangada.node.loop;
 
+import io.jangada.api.ReadLevel;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.membership.Lineage;
@@ -25,6 +26,7 @@ import io.jangada.node.compare.FolderMarks;
 import io.jangada.node.compare.FolderMarks.Mark;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.request.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,6 +37,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -362,9 +365,9 @@ final class PeerSurvey {
             loop.step(new Event.Bootstrap(members, null));
             return;
         }
-        LOG.info("loading the initial state. If the state machine rejects it, erase the new data folders");
+        LOG.info("loading the initial state");
         busy = true;
-        CompletableFuture<SnapshotMeta> stored = seeder.apply(members);
+        CompletableFuture<SnapshotMeta> stored = seeder.apply(members, this::onApplier);
         afterwards(stored, () -> {
             busy = false;
             Throwable failure = stored.handle((state, why) -> why).join();
@@ -377,6 +380,15 @@ final class PeerSurvey {
                 loop.step(new Event.Bootstrap(members, stored.join()));
             }
         });
+    }
+
+    private void onApplier(Runnable work) {
+        Supplier<Boolean> query = () -> {
+            work.run();
+            return true;
+        };
+        long deadlineNanos = loop.clock.nanoTime() + TimeUnit.DAYS.toNanos(1);
+        loop.applier.read(new Request.Read<>(ReadLevel.LOCAL, query, deadlineNanos), null);
     }
 
     /** Requests a change. A later round shows its result, and repeats it if necessary. */
