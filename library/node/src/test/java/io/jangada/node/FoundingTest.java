@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
+import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.model.Membership;
@@ -276,5 +277,30 @@ class FoundingTest {
         group.lost = message -> message instanceof ReadIndexRequest && questions.incrementAndGet() < 0;
         group.pass(3_000);
         assertThat(questions).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void emptyMembersPreferASurvivorWithoutACommitIndexButDoNotNeedIt(boolean returns) {
+        // Without reports of connections, the leader learns no incarnations.
+        LocalNode<String> leader = group.elect();
+        NodeId survivor = leader.status().raft().self();
+        CompletableFuture<String> command = leader.propose(Group.bytes("a"));
+        group.settle();
+        assertThat(command).isCompleted();
+        group.restart(survivor);
+        assertThat(group.node(survivor.value()).status().raft().commitIndex()).isZero();
+        List<NodeId> erased = group.membership.members().stream()
+                .filter(id -> !id.equals(survivor))
+                .toList();
+        erased.forEach(this::erase);
+        group.lost = message -> message.from().equals(survivor) && message instanceof PreVoteRequest;
+        group.connectWithBatches();
+        group.pass(4_000);
+        group.lost = message -> !returns && message.from().equals(survivor);
+        group.pass(10_000);
+        assertThat(group.node(erased.get(0).value()).status().raft().commitIndex())
+                .isPositive();
+        assertThat(group.machine(erased.get(0)).applied).hasSize(returns ? 1 : 0);
     }
 }

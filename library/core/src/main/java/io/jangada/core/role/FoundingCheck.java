@@ -121,14 +121,33 @@ final class FoundingCheck {
             return true;
         }
         boolean exists = !identified.isEmpty()
+                || awaitsSurvivor()
                 || answers.containsValue(Answer.GROUP_EXISTS)
                 || answers.containsValue(Answer.OTHER_GROUP);
         boolean foundsAgain = lastLogIndex == 0 && exists;
         return !foundsAgain && !answers.containsValue(Answer.REJECTED) && !waits();
     }
 
+    /**
+     * A restarted peer may not know that its entries are committed, so it gets time to win the election. That time is
+     * limited, because the peer can fail or be unable to lead.
+     */
+    private boolean awaitsSurvivor() {
+        for (NodeId peer : context.others()) {
+            long waitedNanos = context.now() - connectedAtNanos.getOrDefault(peer, startNanos);
+            if (context.term() == 0 && context.histories.hasEntries(peer) && waitedNanos / 5 < waitNanos()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long waitNanos() {
+        return Math.max(MIN_WAIT_NANOS, 2 * context.config.timing().electionTimeoutMaxNanos());
+    }
+
     private boolean waits() {
-        long waitNanos = Math.max(MIN_WAIT_NANOS, 2 * context.config.timing().electionTimeoutMaxNanos());
+        long waitNanos = waitNanos();
         for (NodeId peer : context.others()) {
             long waitedNanos = context.now() - connectedAtNanos.getOrDefault(peer, startNanos);
             if (!answers.containsKey(peer) && waitedNanos < waitNanos) {

@@ -101,6 +101,12 @@ final class PeerHistories {
                 && (ignored < 0 || (ignored < MAX_IGNORED && context.features().has(node, PeerFeature.HISTORIES)));
     }
 
+    /** Returns whether a peer has reported entries. Only for a node with an empty log, which keeps each notice. */
+    boolean hasEntries(NodeId node) {
+        Evidence peer = peers.get(node);
+        return peer != null && peer.claimed != null && !peer.claimed.isEmpty();
+    }
+
     void observe(Event event) {
         if (event instanceof Event.PeerConnected connected) {
             NodeId node = connected.peer();
