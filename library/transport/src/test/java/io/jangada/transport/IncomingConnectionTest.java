@@ -9,6 +9,7 @@ import io.jangada.api.GroupId;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.SnapshotRequest;
+import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
@@ -136,6 +137,30 @@ class IncomingConnectionTest {
                 assertThat(receiver.nextMessage()).isEqualTo(new HeartbeatRequest(N2, N1, 1, 4, 0));
             }
         }
+    }
+
+    /** An original counts as active only briefly after a message, so a slow machine needs further attempts. */
+    @Test
+    void aCopyDoesNotReplaceAnActiveOriginal() throws Exception {
+        String address = "127.0.0.1:" + FreePorts.next();
+        node.members(GroupId.FIRST, Membership.ofVoters(Map.of(N1, MemberInfo.UNKNOWN, N2, MemberInfo.at(address))));
+        boolean refused = false;
+        for (int attempt = 0; attempt < 20 && !refused; attempt++) {
+            try (RawPeer original = connect(greetingFrom(address));
+                    RawPeer copy = connect()) {
+                original.send(heartbeat(N2, N1, 4));
+                receiver.nextMessage();
+                refused = copy.send(greetingFrom("127.0.0.1:" + FreePorts.next()))
+                        .reply()
+                        .text()
+                        .contains("stop the copy");
+                if (refused) {
+                    original.send(heartbeat(N2, N1, 5));
+                    assertThat(receiver.nextMessage()).isEqualTo(new HeartbeatRequest(N2, N1, 1, 5, 0));
+                }
+            }
+        }
+        assertThat(refused).isTrue();
     }
 
     /** Copies on one machine, or with one address, differ only in that their connections replace each other. */
