@@ -95,9 +95,12 @@ final class GroupCalls {
         return send(new Pending(() -> link.command(command, timeout)));
     }
 
+    CompletableFuture<GroupAnswer> newGroupWait(Duration timeout) {
+        return send(new Pending(() -> link.query(new GroupRequest.GetNewGroupWait(), timeout)));
+    }
+
     CompletableFuture<Long> newGroupWaitMillis(Duration timeout) {
-        return send(new Pending(() -> link.query(new GroupRequest.GetNewGroupWait(), timeout)))
-                .thenApply(GroupAnswer::number);
+        return newGroupWait(timeout).thenApply(GroupAnswer::number);
     }
 
     /** Returns a future that completes when all requests have ended that are in progress at this moment. */

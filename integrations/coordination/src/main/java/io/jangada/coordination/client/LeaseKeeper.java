@@ -22,6 +22,9 @@ final class LeaseKeeper {
     private static final String ADVICE = "Check the addresses, the log, and that a majority of the members runs";
     private static final long WARNING_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** The time between two renewals with the default time to live. */
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
+
     interface Listener {
         void opened(OwnerLease lease);
 
@@ -128,6 +131,7 @@ final class LeaseKeeper {
         if (lease.equals(current) && waitMillis == 0) {
             lease.admitted = true;
             listener.opened(lease);
+            checkLater(lease);
         } else if (lease.equals(current)) {
             // The wait can end earlier on another member, or grow with a longer lease.
             loop.after(Math.min(waitMillis, 250) * 1_000_000, () -> calls.newGroupWaitMillis(timeout())
@@ -157,6 +161,23 @@ final class LeaseKeeper {
             watch(lease); // An error, such as a full heap, may have ended the other timer.
             return;
         }
+        renewLater(lease, sendRenewal(lease));
+    }
+
+    /** A group that has lost a long lease can end its wait before the next renewal. So reads look for such a wait. */
+    private void checkLater(OwnerLease lease) {
+        if (times.renewalNanos() > CHECK_NANOS && lease.isValid()) {
+            loop.after(CHECK_NANOS, () -> calls.newGroupWait(timeout()).whenComplete((answer, failure) -> {
+                if (failure == null && answer.status() != GroupAnswer.Status.DONE && lease.isValid()) {
+                    sendRenewal(lease);
+                }
+                checkLater(lease);
+            }));
+        }
+    }
+
+    /** Returns the time of the sending. */
+    private long sendRenewal(OwnerLease lease) {
         // The group restarts the time to live at some time after the sending. The answer can be much later.
         long sentNanos = loop.nanoTime();
         renewals.incrementAndGet();
@@ -167,7 +188,7 @@ final class LeaseKeeper {
                 gone(lease);
             }
         });
-        renewLater(lease, sentNanos);
+        return sentNanos;
     }
 
     private void watch(OwnerLease lease) {

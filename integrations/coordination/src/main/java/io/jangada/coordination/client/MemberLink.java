@@ -65,6 +65,8 @@ public final class MemberLink implements GroupLink {
                     && answer.number() == 0) {
                 // The retries of a remote client could reach the next new group, so only members send this.
                 command(NewGroupWait.END, timeout);
+            } else if (query instanceof GroupRequest.GetNewGroupWait && answer.status() == GroupAnswer.Status.REFUSED) {
+                command(NewGroupWait.extension(answer.number()), timeout);
             }
             return answer;
         });

@@ -16,21 +16,41 @@ public final class NewGroupWait {
     static final GroupRequest.Swap END = new GroupRequest.Swap(CoordinationState.WAITED, 0, 1);
 
     private final boolean followsLeases;
+    private final long configuredMillis;
     private long millis;
     private long countedRecovery;
     private @Nullable Long startNanos;
 
     /** @param followsLeases whether an instance with a longer time to live extends the wait */
     public NewGroupWait(Duration time, boolean followsLeases) {
-        this.millis = time.toMillis();
+        this.configuredMillis = time.toMillis();
+        this.millis = configuredMillis;
         this.followsLeases = followsLeases;
     }
 
-    /** Call it on the thread that applies commands. */
+    /** Returns an owner without an instance, whose time to live extends the wait after a restore in all releases. */
+    static GroupRequest.Open extension(long millis) {
+        return new GroupRequest.Open(-millis, "restore", millis);
+    }
+
+    /**
+     * Returns the time to wait. Call it on the thread that applies commands. The status is:
+     *
+     * <ul>
+     *   <li>{@code WAITING} in a new or recovered group;
+     *   <li>{@code REFUSED} if the replicated wait after a restore needs an {@link #extension} to that time;
+     *   <li>{@code GONE} during the rest of that wait, and otherwise {@code DONE}.
+     * </ul>
+     */
     GroupAnswer answer(CoordinationState state, long nowNanos) {
+        boolean restored = state.restoreWaitMillis() > 0;
+        long neededMillis = Math.max(configuredMillis, state.replacedLeaseMillis());
+        if (restored && state.restoreWaitMillis() < neededMillis) {
+            return new GroupAnswer(GroupAnswer.Status.REFUSED, neededMillis, null, List.of());
+        }
         long recovery = state.count(CoordinationState.RECOVERED);
         if ((state.hasGranted() && recovery == 0) || state.count(END.counter()) != 0) {
-            return new GroupAnswer(GroupAnswer.Status.DONE, 0, null, List.of());
+            return new GroupAnswer(restored ? GroupAnswer.Status.GONE : GroupAnswer.Status.DONE, 0, null, List.of());
         }
         startNanos = startNanos == null || recovery != countedRecovery ? nowNanos : startNanos;
         countedRecovery = recovery;

@@ -49,6 +49,9 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
     /** The index of the entry that is being applied, or was applied last. */
     private transient long index;
 
+    /** The longest lease that a restore has removed from this replica. Other replicas may not know it. */
+    private transient long replacedLeaseMillis;
+
     private final Map<Long, Owner> owners = new TreeMap<>();
     private final Map<String, Long> counters = new TreeMap<>();
     private ClaimTable claims = newClaims();
@@ -80,6 +83,15 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
                 .mapToLong(owner -> owner.life.totalMillis)
                 .max()
                 .orElse(0);
+    }
+
+    /** Returns the whole length of the current wait after a restore or recovery; 0 if there is none. */
+    public long restoreWaitMillis() {
+        return afterRestore == null ? 0 : afterRestore.totalMillis;
+    }
+
+    public long replacedLeaseMillis() {
+        return replacedLeaseMillis;
     }
 
     public Wakeups wakeups() {
@@ -343,6 +355,8 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
             throw new IOException("Cannot restore the snapshot: it is not from jangada-coordination, or from a later"
                     + " version. Use the data folder or a backup of a Coordination of this version");
         }
+        long waitMillis = afterRestore == null ? 0 : Math.max(replacedLeaseMillis, afterRestore.totalMillis);
+        replacedLeaseMillis = Math.max(waitMillis, longestTimeToLiveMillis());
         long takenAtIndex = in.readLong();
         index = snapshotIndex;
         lastToken = in.readLong();
@@ -373,6 +387,7 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
     @Override
     public void groupRecovered(long entryIndex, long term) {
         index = entryIndex;
+        replacedLeaseMillis = afterRestore == null ? 0 : replacedLeaseMillis;
         counters.remove(WAITED);
         counters.put(RECOVERED, entryIndex);
         endAllLeases();

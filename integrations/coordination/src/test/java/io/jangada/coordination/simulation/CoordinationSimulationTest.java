@@ -7,10 +7,16 @@ import io.jangada.api.Timers;
 import io.jangada.coordination.client.Claim;
 import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.state.GroupRequest;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.seeds.Seeds;
+import io.jangada.storage.PortableSnapshot;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -189,5 +195,57 @@ final class CoordinationSimulationTest {
         assertThat(claim.isValid()).isFalse();
         run(group, 20 * SECOND);
         assertThat(claim.isValid()).isTrue();
+    }
+
+    private Claim holdWithLongLease(VirtualGroup group) {
+        ClientTimes times = new ClientTimes(Duration.ofMinutes(2), Duration.ofSeconds(10), Duration.ZERO);
+        VirtualInstance remote = new VirtualInstance(group, 4, new VirtualProcess(group.time, 1, true), times, ledger);
+        Claim claim = remote.claim("lock", 1, true).claim();
+        run(group, group.chance.between(SECOND, 4 * SECOND));
+        assertThat(claim.isValid()).isTrue();
+        return claim;
+    }
+
+    private static void assertLockMovesAfterItsLoss(VirtualGroup group, Claim held, VirtualInstance waiter) {
+        Claim next = waiter.claim("lock", 1, true).claim();
+        for (int seconds = 0; seconds < 150 && !next.isValid(); seconds++) {
+            run(group, SECOND);
+        }
+        assertThat(next.isValid()).isTrue();
+        assertThat(held.isValid()).as("two holders").isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aRestoreWaitsForAnUnreachableHolderThatTheBackupLacks(long seed) throws IOException {
+        VirtualGroup group = new VirtualGroup(seed);
+        List<VirtualInstance> instances = start(group);
+        VirtualGroup.Member leader = group.leader().orElseThrow();
+        CompletableFuture<SnapshotMeta> taken = leader.local.takeSnapshot();
+        run(group, SECOND);
+        InputStream backup;
+        try (InputStream exported = PortableSnapshot.export(leader.snapshots, taken.join())) {
+            backup = new ByteArrayInputStream(exported.readAllBytes());
+        }
+        Claim held = holdWithLongLease(group);
+        group.isolated.add(4);
+        CompletableFuture<?> restored = leader.local
+                .restore(PortableSnapshot.asBackup(backup), Runnable::run, Duration.ofSeconds(3))
+                .future();
+        run(group, 5 * SECOND);
+        assertThat(restored).isCompleted();
+        assertThat(instances).allMatch(instance -> instance.client.figures().problem() == null);
+        assertLockMovesAfterItsLoss(group, held, instances.get(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aHolderWithALongLeaseNoticesANewGroupDuringItsWait(long seed) {
+        VirtualGroup group = new VirtualGroup(seed);
+        start(group);
+        Claim held = holdWithLongLease(group);
+        group.lose();
+        group.newGroupWait = DEFAULT.timeToLive();
+        assertLockMovesAfterItsLoss(group, held, start(group).get(0));
     }
 }

@@ -171,4 +171,21 @@ final class CoordinationStateTest {
         assertThat(commands.toString().hashCode()).isEqualTo(-1_124_281_464);
         assertThat(Arrays.hashCode(snapshot())).isEqualTo(-969119145);
     }
+
+    @Test
+    void aRecoveryEndsAHeldLockAndGrantsItAfterTheTimeToLiveOfItsHolder() {
+        apply(new GroupRequest.Open(1, "holder", 10_000));
+        long token =
+                apply(new GroupRequest.Acquire(1, 1, "a", 1, 1, false, "t")).number();
+        state.groupRecovered(++index, 1);
+        assertThat(apply(new GroupRequest.Renew(1)).status()).isEqualTo(Status.GONE);
+        long next = open();
+        GroupRequest attempt = new GroupRequest.Acquire(next, 1, "a", 1, 1, false, "t");
+        for (long now = 0; now <= 10_000; now += 50) {
+            assertThat(apply(attempt).status()).isEqualTo(Status.REFUSED);
+            apply(new GroupRequest.Renew(next));
+            state.timeReached(++index, 1, now);
+        }
+        assertThat(apply(attempt).number()).isGreaterThan(token);
+    }
 }
