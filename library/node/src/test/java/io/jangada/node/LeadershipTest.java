@@ -8,6 +8,7 @@ import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ForwardRequest;
+import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
@@ -112,5 +113,42 @@ class LeadershipTest {
         group.lost = message -> false;
         group.pass(1_500);
         assertThat(moved).isCompletedWithValue(idOf(follower));
+    }
+
+    @Test
+    void commandsContinueWhileATransferWaitsForItsTarget() {
+        group.cutOff.add(idOf(follower));
+        CompletableFuture<NodeId> transfer = leader.transferLeadership(idOf(follower), LIMIT);
+        assertThatCommandsSucceed();
+        group.cutOff.clear();
+        group.pass(2_000);
+        assertThat(transfer).isCompletedWithValue(idOf(follower));
+    }
+
+    @Test
+    void commandsContinueIfTheTargetOfATransferStoresNothing() {
+        group.lost = message -> message instanceof AppendRequest && message.to().equals(idOf(follower));
+        leader.propose(Group.bytes("a"));
+        leader.transferLeadership(idOf(follower), LIMIT);
+        assertThatCommandsSucceed();
+    }
+
+    @Test
+    void commandsContinueIfTheTargetOfATransferStartsNoElection() {
+        group.lost = TimeoutNow.class::isInstance;
+        leader.transferLeadership(idOf(follower), LIMIT);
+        assertThatCommandsSucceed();
+    }
+
+    private void assertThatCommandsSucceed() {
+        List<CompletableFuture<String>> commands = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            group.pass(100);
+            group.nodes.values().stream()
+                    .filter(node -> node != follower)
+                    .forEach(node -> commands.add(node.propose(Group.bytes("a"))));
+        }
+        group.pass(2_000);
+        assertThat(commands).noneMatch(command -> !command.isDone() || command.isCompletedExceptionally());
     }
 }

@@ -82,15 +82,19 @@ final class Leader extends ActiveRole {
         return rounds.isolatedForNanos(context.now()) < context.config.timing().electionTimeoutMinNanos();
     }
 
-    /** Returns whether this leader accepts new proposals and changes. */
+    /** Returns whether this leader accepts changes, and may use its lease. */
     private boolean acceptsWork() {
         return leaderIsLive() && !transfer.blocksWork();
     }
 
-    /** Returns null while this leader accepts no work. */
+    private boolean acceptsCommands() {
+        return leaderIsLive() && !transfer.holdsCommands();
+    }
+
+    /** Returns null while this leader accepts no commands. */
     @Nullable
     LeaderProposals openProposals() {
-        return acceptsWork() ? proposals : null;
+        return acceptsCommands() ? proposals : null;
     }
 
     boolean isFitSuccessor(NodeId peer, long nowNanos) {
@@ -287,12 +291,12 @@ final class Leader extends ActiveRole {
 
     @Override
     public void onPropose(Event.Propose event) {
-        proposals.propose(event, acceptsWork());
+        proposals.propose(event, acceptsCommands());
     }
 
     @Override
     public void onForwardRequest(ForwardRequest message) {
-        proposals.propose(message, acceptsWork());
+        proposals.propose(message, acceptsCommands());
     }
 
     @Override
@@ -302,14 +306,14 @@ final class Leader extends ActiveRole {
 
     @Override
     public void onAppendMark(Event.AppendMark event) {
-        if (acceptsWork()) {
+        if (acceptsCommands()) {
             proposals.appendMark(event.id());
         }
     }
 
     @Override
     public void onAppendTime(Event.AppendTime event) {
-        if (acceptsWork()) {
+        if (acceptsCommands()) {
             proposals.appendTime(event.epochMillis());
         }
     }
@@ -335,7 +339,7 @@ final class Leader extends ActiveRole {
         if (replicator.onAppendResponse(message, context.now(), context.out())) {
             rounds.progressed(message.from(), context.now());
             transfer.successors.reachable(message.from());
-            transfer.followerAdvanced();
+            transfer.followerAdvanced(message.from());
             advanceCommit();
         }
         transfer.advance();

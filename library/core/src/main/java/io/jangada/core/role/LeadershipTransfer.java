@@ -45,6 +45,7 @@ final class LeadershipTransfer {
     private long requestId;
     private NodeId target = NodeId.NONE;
     private long deadlineNanos;
+    private long holdsCommandsUntilNanos;
     /** True if the target has received the request since the last heartbeat. */
     private boolean sentSinceHeartbeat;
     /** True if the target has received the request in this transfer. */
@@ -114,6 +115,7 @@ final class LeadershipTransfer {
         requestId = id;
         target = chosen;
         deadlineNanos = context.now() + timeoutNanos;
+        holdsCommandsUntilNanos = context.now() + context.config.timing().electionTimeoutMaxNanos();
         sentSinceHeartbeat = false;
         sentInTransfer = false;
         advance();
@@ -123,6 +125,14 @@ final class LeadershipTransfer {
     /** Returns whether this leader must not accept new work. */
     boolean blocksWork() {
         return isOpen() || leaving != Leaving.NO;
+    }
+
+    /**
+     * Returns whether commands must wait. A transfer holds them for one election timeout at a time, so that a target
+     * that is down or lags does not stop the group (thesis §3.10).
+     */
+    boolean holdsCommands() {
+        return leaving != Leaving.NO || (isOpen() && context.now() - holdsCommandsUntilNanos < 0);
     }
 
     /**
@@ -157,8 +167,12 @@ final class LeadershipTransfer {
         begin(NodeId.NONE);
     }
 
-    /** Gives a leader that was elected to pass on its log more time, because a follower is catching up. */
-    void followerAdvanced() {
+    /** Gives the target another attempt, or a leader that was elected to pass on its log more time. */
+    void followerAdvanced(NodeId follower) {
+        long timeoutNanos = context.config.timing().electionTimeoutMaxNanos();
+        if (follower.equals(target) && context.now() - holdsCommandsUntilNanos >= timeoutNanos) {
+            holdsCommandsUntilNanos = context.now() + timeoutNanos;
+        }
         if (context.log.isOfWitness() || leaving == Leaving.IF_POSSIBLE) {
             leaveDeadlineNanos = context.now() + context.config.timing().electionTimeoutMaxNanos();
         }
