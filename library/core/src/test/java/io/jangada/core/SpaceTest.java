@@ -165,4 +165,16 @@ class SpaceTest {
         core.sync();
         assertThat(core.raft.diskStall(core.now)).isEqualTo(DiskStall.NONE);
     }
+
+    @Test
+    void aRejectionWakesAnIdleLeaderBecauseItsReportsMayBeOutdated() {
+        Core core = Core.settledLeader();
+        core.raft.checkIdle(peer -> true, core.now);
+        core.read(3);
+        core.receive(new HeartbeatResponse(A, ME, 5, 1, 4, 4, HeartbeatResponse.NO_SPACE));
+        core.receive(new HeartbeatResponse(B, ME, 5, 1, 4, 4, HeartbeatResponse.NO_SPACE));
+        assertThat(core.raft.checkIdle(peer -> true, core.now)).isTrue();
+        assertThat(core.propose(7).refused()).containsExactly(new Effects.Refused(7, Refusal.NO_SPACE, ME));
+        assertThat(core.raft.checkIdle(peer -> true, core.now)).isFalse();
+    }
 }

@@ -176,4 +176,28 @@ class SpaceTest {
         group.pass(30_000);
         assertThat(group.elect().status().raft().term()).isEqualTo(before.term());
     }
+
+    @Test
+    void commandsAreRejectedWhileNoQuorumHasSpace() {
+        LocalNode<String> now = electWithAll(SpaceLevel.AMPLE, 2_000);
+        group.nodes.values().stream().filter(node -> node != now).forEach(node -> set(node, SpaceLevel.EXHAUSTED, 300));
+        group.pass(1_100);
+        CompletableFuture<String> refused = now.propose(Group.bytes("a"));
+        CompletableFuture<String> deletion = now.propose(Group.bytes("delete a"));
+        group.pass(6_000);
+        assertThat(refusal(refused).limit()).isEqualTo(OverloadedException.Limit.SPACE);
+        assertThat(deletion).isCompletedWithValue("delete a#1");
+
+        set(group.followerOf(now), SpaceLevel.SCARCE, 800);
+        group.pass(1_100);
+        CompletableFuture<String> accepted = now.propose(Group.bytes("b"));
+        group.settle();
+        assertThat(accepted).isCompletedWithValue("b#2");
+
+        group.cutOff.add(idOf(group.followerOf(now)));
+        group.pass(1_100);
+        CompletableFuture<String> withoutVoter = now.propose(Group.bytes("c"));
+        group.settle();
+        assertThat(refusal(withoutVoter).limit()).isEqualTo(OverloadedException.Limit.SPACE);
+    }
 }

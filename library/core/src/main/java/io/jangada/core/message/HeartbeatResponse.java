@@ -9,11 +9,13 @@ import io.jangada.core.model.NodeId;
  * @param lastLogIndex the last entry in the log, durable or not. It only helps the leader to detect lost appends
  * @param appliedIndex the last entry that the state machine has applied; -1 if it is unknown. The node sets it
  * @param delayNanos how slow the process or the disk of the sender has recently been; -1 if it is unknown, and
- *     {@link Long#MAX_VALUE} if the sender is unfit to lead. The node sets it
+ *     {@link #NO_SPACE} or {@link Long#MAX_VALUE} if the sender is unfit to lead. The node sets it
  */
 public record HeartbeatResponse(
         NodeId from, NodeId to, long term, long round, long lastLogIndex, long appliedIndex, long delayNanos)
         implements Message {
+    /** The delay of a sender that stores no commands because its disk is full. It is unfit to lead too. */
+    public static final long NO_SPACE = Long.MAX_VALUE - 1;
 
     /** Creates a response whose delay is unknown. */
     public HeartbeatResponse(NodeId from, NodeId to, long term, long round, long lastLogIndex, long appliedIndex) {

@@ -54,7 +54,7 @@ final class DiskSpace {
         return level != SpaceLevel.EXHAUSTED || canFreeSpace(command);
     }
 
-    private boolean canFreeSpace(byte[] command) {
+    boolean canFreeSpace(byte[] command) {
         return !full && freesSpace.test(command);
     }
 

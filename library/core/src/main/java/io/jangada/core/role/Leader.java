@@ -164,6 +164,7 @@ final class Leader extends ActiveRole {
                 && idle.check(progress(nowNanos), inContact)
                 && reads.isEmpty()
                 && !transfer.blocksWork()
+                && !proposals.space.needsReports()
                 && !witnesses.hasOfferFor(inContact)
                 && changes.pause();
     }
@@ -245,6 +246,7 @@ final class Leader extends ActiveRole {
         rounds.answered(message.from(), message.round());
         changes.states().observe(message);
         transfer.successors.observe(message);
+        proposals.space.observe(message);
         replicator.onHeartbeatResponse(message, context.now(), context.out());
         reads.confirm(rounds.confirmedRound());
         beginRoundForReads();

@@ -20,6 +20,7 @@ final class LeaderProposals {
     private final Context context;
     private final Replicator replicator;
     private final HeartbeatRounds rounds;
+    final FollowerSpace space;
     /** The commands that are not applicable yet. */
     private final UncommittedBytes uncommitted;
 
@@ -32,6 +33,7 @@ final class LeaderProposals {
         this.context = context;
         this.replicator = replicator;
         this.rounds = rounds;
+        this.space = new FollowerSpace(context, rounds);
         this.uncommitted = new UncommittedBytes(context.config.limits().maxUncommittedBytes());
     }
 
@@ -115,7 +117,7 @@ final class LeaderProposals {
         if (command.length > context.config.limits().maxCommandBytes()) {
             return Refusal.TOO_LARGE;
         }
-        if (!context.disk.space().leaderAccepts(command)) {
+        if (!context.disk.space().leaderAccepts(command) || !space.admits(command)) {
             return Refusal.NO_SPACE;
         }
         return uncommitted.isBelowLimit() && !reserved ? null : Refusal.OVERLOADED;

@@ -28,7 +28,7 @@ final class Successors {
 
     void observe(HeartbeatResponse response) {
         reachable(response.from());
-        if (response.delayNanos() == Long.MAX_VALUE) {
+        if (response.delayNanos() >= HeartbeatResponse.NO_SPACE) {
             unfit.add(response.from());
         } else {
             unfit.remove(response.from());

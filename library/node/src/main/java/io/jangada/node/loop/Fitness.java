@@ -8,11 +8,13 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.replication.Forwarded;
 import io.jangada.core.replication.ForwardedCodec;
 import io.jangada.core.step.Event;
 import io.jangada.node.bootstrap.InstanceLife;
 import io.jangada.node.bootstrap.InstanceState;
+import io.jangada.node.observe.DiskHealth;
 import io.jangada.node.observe.Slowness;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -30,6 +32,7 @@ final class Fitness {
 
     private final Raft raft;
     private final InstanceLife life;
+    private final DiskHealth disk;
     private final Slowness slowness;
     private final LongSupplier appliedIndex;
     private final BlockedLeader blocked;
@@ -41,12 +44,15 @@ final class Fitness {
     /** The term in which this node has last reported that it is unfit; 0 if it has reported its recovery since. */
     private long unfitTerm;
 
+    private boolean reportedNoSpace;
+
     /** The term and the time of the latest transfer on request. */
     private long requestedTerm;
 
     private long requestedAtNanos;
 
-    Fitness(Timing timing, LoopTimers timers, LongSupplier appliedIndex, InstanceLife life) {
+    Fitness(Timing timing, LoopTimers timers, LongSupplier appliedIndex, InstanceLife life, DiskHealth disk) {
+        this.disk = disk;
         this.life = life;
         this.raft = timers.raft;
         this.slowness = timers.slowness;
@@ -68,8 +74,15 @@ final class Fitness {
                 && !slowness.rests(nowNanos);
     }
 
+    private boolean hasNoSpace() {
+        return disk.space().level() == SpaceLevel.EXHAUSTED;
+    }
+
     /** Returns the value for {@link HeartbeatResponse#delayNanos}. */
     long delayNanos(long nowNanos) {
+        if (hasNoSpace()) {
+            return HeartbeatResponse.NO_SPACE;
+        }
         return isFit(nowNanos) ? slowness.reportNanos(nowNanos) : Long.MAX_VALUE;
     }
 
@@ -77,11 +90,12 @@ final class Fitness {
     void report(RaftStatus status, long nowNanos, Consumer<Message> transport) {
         long term = isFit(nowNanos) ? 0 : status.term();
         // A durable entry shows that the term is durable.
-        if (term != unfitTerm
+        if ((term != unfitTerm || hasNoSpace() != reportedNoSpace)
                 && !status.leads()
                 && !status.leader().isNone()
                 && raft.termAt(status.persistedIndex()) == status.term()) {
             unfitTerm = term;
+            reportedNoSpace = hasNoSpace();
             transport.accept(
                     new HeartbeatResponse(status.self(), status.leader(), status.term(), 0, status.lastIndex()));
         }

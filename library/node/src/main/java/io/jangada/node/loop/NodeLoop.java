@@ -117,7 +117,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
         this.checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
         this.times = new TimeEntries(applier, clock);
-        this.fitness = new Fitness(config.raft().timing(), timers, applier::appliedIndex, readiness.life);
+        this.fitness = new Fitness(config.raft().timing(), timers, applier::appliedIndex, readiness.life, disk);
         executor.delayNanos = () -> fitness.delayNanos(clock.nanoTime());
     }
 

@@ -34,8 +34,9 @@ public final class RequestErrors {
                 new OverloadedException(
                         OverloadedException.Limit.SPACE,
                         "the disk of node " + refused.leader()
+                                + ", or of a follower that it needs for a quorum,"
                                 + " is nearly full, so the node accepts only commands that free space. Delete data, or"
-                                + " free space on that disk; the log and the status of the node show how much is"
+                                + " free space on that disk; the log and the status of its node show how much is"
                                 + " missing");
             case TOO_LARGE ->
                 new CommandTooLargeException(
