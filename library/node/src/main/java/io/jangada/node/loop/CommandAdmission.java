@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The limits are large, for bursts. In a lasting overload, full queues only add latency and garbage collection. So
  * for a second after each rejection, the node accepts only the commands that keep it busy.
  *
- * <p>Each concurrent caller can exceed a limit by one call. Thread-safe.
+ * <p>Concurrent callers can pass the check together, so the loop checks the limits again. Thread-safe.
  */
 final class CommandAdmission {
     static final int COMMANDS_IN_OVERLOAD = 10_000;
@@ -35,6 +35,9 @@ final class CommandAdmission {
     private final EffectExecutor<?> executor;
     private final Applier<?> applier;
     private final Clock clock;
+    /** The memory for commands. The default limits alone would exhaust a small heap. */
+    private final long heapBytes;
+
     private volatile long rejectedAtNanos;
 
     CommandAdmission(
@@ -51,6 +54,8 @@ final class CommandAdmission {
         this.executor = executor;
         this.applier = applier;
         this.clock = clock;
+        boolean raised = limits.maxUncommittedBytes() > Limits.DEFAULT.maxUncommittedBytes();
+        this.heapBytes = raised ? Long.MAX_VALUE : Runtime.getRuntime().maxMemory() / 3;
         this.rejectedAtNanos = clock.nanoTime() - OVERLOAD_NANOS;
         inbox.memory().measureWith(this::queuedBytes);
     }
@@ -88,6 +93,9 @@ final class CommandAdmission {
         if (applier.isWitness()) {
             return RequestErrors.witness(status);
         }
+        if (isFull(open.size(), open.weight())) {
+            return RequestErrors.overloaded();
+        }
         // The core checks the space too, but only this node knows the sizes for the message.
         boolean low = space.level() == SpaceLevel.EXHAUSTED || (space.level() == SpaceLevel.SCARCE && status.leads());
         return low && (space.isFull() || !config.raft().freesSpace().test(command))
@@ -95,13 +103,17 @@ final class CommandAdmission {
                 : null;
     }
 
+    private boolean isFull(int commands, long bytes) {
+        return commands >= config.inboxCapacity()
+                || bytes >= limits.maxUncommittedBytes()
+                || bytes + (long) commands * GroupMemory.REQUEST_BYTES >= heapBytes;
+    }
+
     private boolean isOverloaded(int earlier, long earlierBytes) {
         int commands = open.size() + inbox.queuedCommands() + earlier;
         long bytes = open.weight() + inbox.queuedBytes() + earlierBytes;
         long unapplied = executor.unapplied();
-        boolean full = commands >= config.inboxCapacity()
-                || bytes >= limits.maxUncommittedBytes()
-                || unapplied > config.maxUnappliedEntries();
+        boolean full = isFull(commands, bytes) || unapplied > config.maxUnappliedEntries();
         boolean busy = commands + unapplied >= COMMANDS_IN_OVERLOAD
                 || bytes + applier.entryBytes() >= limits.maxInflightBytes() / 4;
         if (!full && !busy) {

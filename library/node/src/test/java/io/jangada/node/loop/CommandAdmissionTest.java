@@ -14,12 +14,16 @@ import io.jangada.node.MemoryStorage;
 import io.jangada.node.NoPeers;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.Outcome;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,15 +33,21 @@ class CommandAdmissionTest {
     private static final Duration SHORT = Duration.ofMillis(1);
 
     private final AtomicLong nowNanos = new AtomicLong();
+    private final AtomicReference<Runnable> atNextTime = new AtomicReference<>(() -> {});
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     private final NodeConfig config = NodeConfig.of(RaftConfig.of(EffectHarness.SELF, EffectHarness.MEMBERSHIP));
     private final LocalNode<String> node = LocalNode.assemble(
                     config,
-                    new LocalNode.Ports(new MemoryStorage(), new MemorySnapshots(), new NoPeers(), nowNanos::get),
+                    new LocalNode.Ports(new MemoryStorage(), new MemorySnapshots(), new NoPeers(), this::nanoTime),
                     new Group.RecordingMachine(),
                     1)
             .startWithLoopOn(loop);
     private final byte[] mebibyte = new byte[1 << 20];
+
+    private long nanoTime() {
+        atNextTime.getAndSet(() -> {}).run();
+        return nowNanos.get();
+    }
 
     @AfterEach
     void close() {
@@ -102,5 +112,44 @@ class CommandAdmissionTest {
         }
         node.close();
         assertThat(Outcome.failureOf(node.propose(command))).isInstanceOf(NodeClosedException.class);
+    }
+
+    @Test
+    void concurrentCallersDoNotExceedTheLimit() throws Exception {
+        CompletableFuture<String> overtaken = loop.submit(() -> {
+                    // A call reads the clock between its admission and the queue.
+                    atNextTime.set(() -> node.proposeAll(Collections.nCopies(64, mebibyte)));
+                    return node.propose(mebibyte);
+                })
+                .get();
+        assertThat(overtaken)
+                .failsWithin(Duration.ofSeconds(20))
+                .withThrowableThat()
+                .withCauseInstanceOf(OverloadedException.class);
+    }
+
+    @Test
+    void aSmallHeapLowersTheLimit() throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String classes = System.getProperty("java.class.path");
+        Process child = new ProcessBuilder(java, "-Xmx48m", "-XX:+ExitOnOutOfMemoryError", "-cp", classes, getClass().getName())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(child.waitFor()).as(output).isZero();
+    }
+
+    /** Proposes until the first rejection, in the process of {@link #aSmallHeapLowersTheLimit}. */
+    public static void main(String[] arguments) {
+        CommandAdmissionTest test = new CommandAdmissionTest();
+        try {
+            CompletableFuture<String> last;
+            do {
+                last = test.node.propose(new byte[1_000]);
+            } while (!last.isDone());
+            assertThat(Outcome.failureOf(last)).isInstanceOf(OverloadedException.class);
+        } finally {
+            test.close();
+        }
     }
 }
