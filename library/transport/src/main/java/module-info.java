@@ -27,6 +27,8 @@ module io.jangada.transport {
             io.jangada.backup,
             io.jangada.remote,
             io.jangada.server;
+    exports io.jangada.transport.wire to
+            io.jangada;
     exports io.jangada.transport.x509 to
             io.jangada.server;
 }

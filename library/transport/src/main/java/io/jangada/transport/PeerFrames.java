@@ -5,7 +5,6 @@ import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.FrameDecoder;
-import io.jangada.transport.wire.FrameEncoder;
 import io.jangada.transport.wire.FrameLayout;
 import io.jangada.transport.wire.MalformedFrameException;
 import io.jangada.transport.wire.OutgoingFrame;
@@ -25,10 +24,7 @@ public final class PeerFrames {
 
     /** Returns the frame of a message. */
     public static byte[] encode(GroupId group, Message message) {
-        OutgoingFrame frame = OutgoingFrame.of(group, message);
-        ByteBuffer target = ByteBuffer.allocate(Math.toIntExact(frame.size()));
-        new FrameEncoder(target).encode(frame);
-        return target.array();
+        return OutgoingFrame.of(group, message).toBytes();
     }
 
     /**

@@ -17,6 +17,7 @@ import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.MembershipCodec;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 
@@ -77,6 +78,12 @@ public final class OutgoingFrame {
      */
     public long size() {
         return needsBatch() ? FrameLayout.BATCH_OVERHEAD_BYTES + sizeInBatch() : FrameLayout.OVERHEAD_BYTES + bodyBytes;
+    }
+
+    public byte[] toBytes() {
+        ByteBuffer target = ByteBuffer.allocate(Math.toIntExact(size()));
+        new FrameEncoder(target).encode(this);
+        return target.array();
     }
 
     public boolean namesReplicas() {
