@@ -115,7 +115,8 @@ public final class RecoverCommand implements Callable<Integer> {
         facts.row(
                 "member",
                 recovery.identity().name() + " (" + recovery.identity().self() + ")");
-        facts.row("last term", Long.toString(survivor.hardState().term()));
+        // Logs compare by the term of their last entry (§5.4.1). A member that lags can know a higher term.
+        facts.row("last term", Long.toString(survivor.lastTerm()));
         facts.row("last entry", survivor.lastIndex() + " of term " + survivor.lastTerm());
         if (!survivor.missing().isNothing()) {
             LogPosition missing = survivor.missing().possible();
