@@ -11,6 +11,8 @@ import io.jangada.etcd.rpc.LeaseRevokeResponse;
 import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.LeaseTimeToLiveResponse;
 import io.jangada.server.command.ExitCode;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine;
@@ -132,8 +134,11 @@ final class LeaseCommand extends CommandGroup {
         @Override
         public Integer call() {
             ClusterClient client = clusterClient();
+            // The first response has the real value.
+            Duration ttl = ChronoUnit.FOREVER.getDuration();
             while (true) {
-                LeaseKeepAliveResponse response = client.keepAlive(lease);
+                LeaseKeepAliveResponse response = client.keepAlive(lease, ttl);
+                ttl = Duration.ofSeconds(response.getTTL());
                 boolean exists = response.getTTL() > 0;
                 out().println(isJson() ? MessageJson.of(response) : describe(response));
                 if (!exists || once) {

@@ -41,8 +41,10 @@ import io.jangada.etcd.rpc.TxnResponse;
 import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.net.ServerError;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -142,14 +144,24 @@ public final class ClusterClient {
                 channel -> LeaseGrpc.newBlockingStub(channel).leaseRevoke(request));
     }
 
-    /** Renews a lease once. The time to live in the response is 0 if the lease does not exist. */
-    public LeaseKeepAliveResponse keepAlive(long lease) {
+    /**
+     * Renews a lease once. The time to live in the response is 0 if the lease does not exist.
+     *
+     * @param ttl a server gets at most a third of this time, so that the next one can still renew the lease
+     */
+    public LeaseKeepAliveResponse keepAlive(long lease, Duration ttl) {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-        return call(
-                REPEATABLE,
-                channel -> ClientCalls.blockingUnaryCall(
-                        channel, LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT, request));
+        Duration limit = ttl.dividedBy(3);
+        return call(REPEATABLE, Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED), channel -> {
+            ServerEndpoint server = endpoints.get(current);
+            boolean shortens = endpoints.size() > 1 && limit.compareTo(server.timeout()) < 0;
+            return ClientCalls.blockingUnaryCall(
+                    shortens ? server.withTimeout(limit).channel() : channel,
+                    LeaseGrpc.getLeaseKeepAliveMethod(),
+                    CallOptions.DEFAULT,
+                    request);
+        });
     }
 
     public LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request) {
@@ -168,7 +180,13 @@ public final class ClusterClient {
     }
 
     private <T> T call(String adviceIfUnknown, Function<Channel, T> action) {
-        boolean repeatable = adviceIfUnknown.equals(REPEATABLE);
+        return call(
+                adviceIfUnknown,
+                adviceIfUnknown.equals(REPEATABLE) ? Set.of(Status.Code.UNAVAILABLE) : Set.of(),
+                action);
+    }
+
+    private <T> T call(String adviceIfUnknown, Set<Status.Code> repeatedAfter, Function<Channel, T> action) {
         @Nullable ClientException failure = null;
         List<String> unreachable = new ArrayList<>();
         for (int tried = 0; tried < endpoints.size(); tried++) {
@@ -177,7 +195,8 @@ public final class ClusterClient {
             } catch (StatusRuntimeException e) {
                 if (!CallProblem.neverSent(e)) {
                     failure = failed(e, adviceIfUnknown);
-                    if (!isFromWrongServer(e) && (!repeatable || e.getStatus().getCode() != Status.Code.UNAVAILABLE)) {
+                    if (!isFromWrongServer(e)
+                            && !repeatedAfter.contains(e.getStatus().getCode())) {
                         throw failure;
                     }
                 }

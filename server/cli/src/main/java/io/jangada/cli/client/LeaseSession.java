@@ -1,5 +1,6 @@
 package io.jangada.cli.client;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -41,7 +42,7 @@ final class LeaseSession implements AutoCloseable {
     private void renew() {
         try {
             long start = System.nanoTime();
-            if (client.keepAlive(lease).getTTL() > 0) {
+            if (client.keepAlive(lease, Duration.ofNanos(ttlNanos)).getTTL() > 0) {
                 endNanos = start + ttlNanos;
             } else {
                 ended.complete(null);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -110,5 +111,25 @@ class LostConnectionTest {
         assertThatThrownBy(() -> client.change(ChangeRequest.getDefaultInstance()))
                 .hasMessage("the connection to " + first + " was lost (UNAVAILABLE). The outcome is unknown: check"
                         + " 'jangada member list' before you repeat the change.");
+    }
+
+    @Test
+    @Timeout(60)
+    void aRenewalLeavesAServerThatHangs() {
+        Server hanging = Server.builder()
+                .http(0)
+                .requestTimeoutMillis(0)
+                .service("prefix:/", (context, request) -> HttpResponse.streaming())
+                .build();
+        try {
+            ClusterClient client =
+                    new ClusterClient(List.of(endpoint(hanging).withTimeout(Duration.ofDays(1)), second));
+
+            // On a busy machine, the second server can time out too.
+            assertThatThrownBy(() -> client.keepAlive(1, Duration.ofSeconds(1)))
+                    .hasMessageFindingMatch("UNIMPLEMENTED|" + second + " did not answer");
+        } finally {
+            hanging.closeAsync();
+        }
     }
 }
