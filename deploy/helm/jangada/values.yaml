@@ -78,6 +78,7 @@ restore:
   # A secret whose entry `identity` has the secret key of age. Remove it after the restore.
   identitySecretName: ""
   # Raises the revision, so that the watches of the previous cluster end. 0 keeps the revision and the history.
+  # For a file, add the amount of each restore or recovery since that backup.
   bumpRevision: 1000000000
 
 backup:

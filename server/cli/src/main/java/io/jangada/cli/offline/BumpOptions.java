@@ -11,13 +11,18 @@ public final class BumpOptions {
             "If a client has seen a later revision, its watch can miss changes: the server detects it only until the"
                     + " cluster reaches that revision again. To end all such watches, ";
 
+    /** The data does not show whether another cluster has already started from it. */
+    static final String REPETITION = System.lineSeparator()
+            + "If clients have used a cluster that was restored or recovered after this state, add its amount to"
+            + " --bump-revision. Otherwise their watches can miss changes.";
+
     static final String EXAMPLE = "--bump-revision 1000000000 --mark-compacted";
 
     @Option(
             names = "--bump-revision",
             paramLabel = "COUNT",
             description = "Add this to the revision. It must exceed the number of lost revisions; 1000000000 is usual."
-                    + " Needs --mark-compacted.")
+                    + " Add the amounts of earlier attempts. Needs --mark-compacted.")
     private long amount;
 
     @Option(

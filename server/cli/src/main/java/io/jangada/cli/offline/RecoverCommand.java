@@ -82,7 +82,8 @@ public final class RecoverCommand implements Callable<Integer> {
             out().println(
                             bump.isNone()
                                     ? BumpOptions.WARNING + "add " + BumpOptions.EXAMPLE + "."
-                                    : "The revision rises by " + bump.amount() + ", and all history is compacted.");
+                                    : "The revision rises by " + bump.amount() + ", and all history is compacted."
+                                            + BumpOptions.REPETITION);
             if (dryRun) {
                 out().println("This was a dry run: nothing was changed.");
                 return ExitCode.OK;
@@ -91,9 +92,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 out().println("Nothing was changed.");
                 return ExitCode.FAILED;
             }
-            if (bump.isNone()) {
-                recovery.markRevisionsAsReused();
-            }
+            recovery.markRevisionsAsReused();
             recovery.setRaising(!bump.isNone());
             ForcedMembership.Survivor done = recovery.force(after);
             if (!bump.isNone()) {

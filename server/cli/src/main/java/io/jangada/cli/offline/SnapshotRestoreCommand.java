@@ -119,7 +119,8 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
                         bump.isNone()
                                 ? BumpOptions.WARNING + "restore with " + BumpOptions.EXAMPLE + "."
                                 : "The cluster starts at revision " + (revision + bump.amount())
-                                        + ", and all earlier history is compacted.");
+                                        + ", and all earlier history is compacted."
+                                        + (ArchiveUrl.isUrl(source) ? "" : BumpOptions.REPETITION));
         spec.commandLine()
                 .getOut()
                 .println("The data needs a memory of " + memory.text() + ". Start the server with --data-dir "

@@ -148,7 +148,7 @@ public final class ForcedRecovery implements AutoCloseable {
         RealDisk.open(folder.path()).sync();
     }
 
-    /** Records that the cluster continues without a raised revision. */
+    /** Records that the cluster may use revisions again that clients have seen. */
     public void markRevisionsAsReused() throws IOException {
         new RestoreMark(folder.path()).write();
     }

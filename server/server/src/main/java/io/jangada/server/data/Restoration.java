@@ -139,9 +139,7 @@ public final class Restoration {
         DurableFiles.syncFolder(staging);
         DurableFiles.rename(log, folder.log());
         Files.delete(staging);
-        if (bump.isNone()) {
-            new RestoreMark(folder.path()).write();
-        }
+        new RestoreMark(folder.path()).write();
         backup.recordOrigin(folder.path());
         Identity self = identity[0];
         new IdentityFile(folder.path()).write(self);

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * The empty file {@code RESTORED} in a data folder. A restore or a recovery writes it if it does not raise the
- * revision, because the cluster may then use revisions again that clients have seen.
+ * The empty file {@code RESTORED} in a data folder. A restore or a recovery writes it, because the cluster may use
+ * revisions again that clients have seen. That includes a raised revision: an earlier attempt can have had it too.
  */
 record RestoreMark(Path folder) {
     static final String NAME = "RESTORED";

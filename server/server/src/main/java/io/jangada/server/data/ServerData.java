@@ -24,7 +24,7 @@ public interface ServerData extends AutoCloseable {
      */
     Identity identity(@Nullable PeerTls tls) throws IOException;
 
-    /** Returns the time of the last restore or recovery that has not raised the revision, or the epoch. */
+    /** Returns the time of the last restore or recovery, or the epoch. */
     default Instant restoredAt() throws IOException {
         return Instant.EPOCH;
     }

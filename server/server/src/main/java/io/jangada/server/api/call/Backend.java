@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The objects that the services use to access the node and its store.
  *
- * @param restoredAt the time of the last restore or recovery that has not raised the revision, or the epoch
+ * @param restoredAt the time of the last restore or recovery, or the epoch
  * @param archive null without continuous backups
  */
 public record Backend(
