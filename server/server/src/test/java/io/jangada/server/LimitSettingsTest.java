@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.jangada.etcd.rpc.Compare;
 import io.jangada.etcd.rpc.KVGrpc.KVBlockingStub;
 import io.jangada.etcd.rpc.MemberAddRequest;
 import io.jangada.etcd.rpc.PutRequest;
@@ -79,6 +80,32 @@ class LimitSettingsTest {
                     .hasMessage("INVALID_ARGUMENT: etcdserver: request is too large");
             kv.put(put(KEY, value.substring(0, 2_000_000)));
         }
+    }
+
+    @Test
+    void aPutWithAConditionOnItsKeyMayBeAsLargeAsAnyPut() throws IOException {
+        try (TestServers servers = new TestServers(folder, 1, Map.of(Setting.MAX_REQUEST_BYTES, "1024"))) {
+            servers.start(0);
+            KVBlockingStub kv = servers.endpoint(0).kv();
+            int largest = 1024 - 7 - KEY.size();
+            PutRequest tooLarge = put(KEY, ByteString.copyFrom(new byte[largest + 1]));
+            PutRequest fitting = put(KEY, ByteString.copyFrom(new byte[largest]));
+            Compare isNew = Compare.newBuilder().setKey(KEY).build();
+
+            assertThat(kv.txn(guarded(isNew, fitting)).getSucceeded()).isTrue();
+            assertThat(kv.txn(guarded(isNew, fitting)).getSucceeded()).isFalse();
+            assertThatThrownBy(() -> kv.put(tooLarge)).hasMessageContaining("too large");
+            assertThatThrownBy(() -> kv.txn(guarded(isNew, tooLarge))).hasMessageContaining("too large");
+            Compare ofOtherKey = Compare.newBuilder().setKey(fitting.getValue()).build();
+            assertThatThrownBy(() -> kv.txn(guarded(ofOtherKey, fitting))).hasMessageContaining("too large");
+        }
+    }
+
+    private static TxnRequest guarded(Compare condition, PutRequest put) {
+        return TxnRequest.newBuilder()
+                .addCompare(condition)
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+                .build();
     }
 
     private static TxnRequest puts(int count) {

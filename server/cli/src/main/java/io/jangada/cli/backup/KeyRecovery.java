@@ -9,7 +9,6 @@ import io.jangada.etcd.rpc.Compare;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.PutRequest;
-import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.RequestOp;
 import io.jangada.etcd.rpc.TxnRequest;
@@ -197,50 +196,27 @@ public final class KeyRecovery {
         }
         TxnResponse response;
         try {
-            response = cluster.txn(all.build());
+            // The largest values fit only into a transaction without nesting.
+            response = cluster.txn(batch.size() == 1 ? all.getSuccess(0).getRequestTxn() : all.build());
         } catch (ClientException e) {
             String rejection = rejection(e, batch);
-            RequestOp first = all.getSuccess(0).getRequestTxn().getSuccess(0);
             if (batch.size() > 1) {
                 for (int i = 0; i < batch.size(); i++) {
                     send(TxnRequest.newBuilder().addSuccess(all.getSuccess(i)), List.of(batch.get(i)), problems);
                 }
-            } else if (first.hasRequestPut() && TOO_LARGE.stream().anyMatch(rejection::contains)) {
-                putAlone(batch.get(0), first.getRequestPut(), problems);
             } else {
                 problems.accept(batch.get(0).key(), rejection);
             }
             return;
         }
         for (int i = 0; i < batch.size(); i++) {
-            if (response.getResponses(i).getResponseTxn().getSucceeded()) {
+            TxnResponse outcome =
+                    batch.size() == 1 ? response : response.getResponses(i).getResponseTxn();
+            if (outcome.getSucceeded()) {
                 written++;
             } else {
                 problems.accept(batch.get(i).key(), CHANGED);
             }
-        }
-    }
-
-    /** The largest values fit into a put, but not into a transaction. So the key is checked before and after it. */
-    private void putAlone(Difference difference, PutRequest put, BiConsumer<Bytes, String> problems) {
-        try {
-            RangeResponse now = cluster.range(io.jangada.etcd.rpc.RangeRequest.newBuilder()
-                    .setKey(put.getKey())
-                    .setKeysOnly(true)
-                    .build());
-            if ((now.getKvsCount() == 0 ? 0 : now.getKvs(0).getModRevision()) != difference.seenRevision()) {
-                problems.accept(difference.key(), CHANGED);
-                return;
-            }
-            PutResponse done = cluster.put(put.toBuilder().setPrevKv(true).build());
-            if (done.getPrevKv().getModRevision() == difference.seenRevision()) {
-                written++;
-            } else {
-                long before = done.getHeader().getRevision() - 1;
-                problems.accept(difference.key(), "replaced a concurrent change (see 'get --rev " + before + "')");
-            }
-        } catch (ClientException e) {
-            problems.accept(difference.key(), rejection(e, List.of(difference)));
         }
     }
 

@@ -7,11 +7,14 @@ import io.jangada.kv.KvCommands;
 import io.jangada.kv.RequestRules;
 import io.jangada.kv.TxnRequests;
 import io.jangada.kv.model.AlarmChangeRequest;
+import io.jangada.kv.model.Compare;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
+import io.jangada.kv.model.PutRequest;
+import io.jangada.kv.model.TxnRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.UnaryCall;
@@ -121,7 +124,7 @@ final class Commands {
             return CompletableFuture.failedFuture(new ServerException(error));
         }
         byte[] command = KvCommands.encode(request);
-        if (command.length > maxRequestBytes) {
+        if (command.length > maxRequestBytes && !isGuardedPutThatFits(request.content())) {
             return CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE));
         }
         CompletableFuture<Void> readable;
@@ -137,6 +140,22 @@ final class Commands {
             return quota.propose(request, command, deadlineNanos, timer);
         }
         return readable.thenCompose(available -> quota.propose(request, command, deadlineNanos, timer));
+    }
+
+    /** One condition on the key of a put does not count, so that each value can be written back atomically. */
+    private boolean isGuardedPutThatFits(KvRequest request) {
+        if (request instanceof TxnRequest txn
+                && txn.compare().size() == 1
+                && txn.success().size() == 1
+                && txn.failure().isEmpty()
+                && txn.success().get(0) instanceof PutRequest put) {
+            Compare guard = txn.compare().get(0);
+            return guard.key().equals(put.key())
+                    && guard.rangeEnd().isEmpty()
+                    && guard.value().isEmpty()
+                    && KvCommands.encode(put).length <= maxRequestBytes;
+        }
+        return false;
     }
 
     /** Returns the response, or throws {@link KvException} if the store has rejected the request. */
