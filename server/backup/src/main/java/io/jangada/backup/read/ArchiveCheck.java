@@ -61,6 +61,7 @@ public final class ArchiveCheck implements AutoCloseable {
             for (ArchiveSpan span : spans) {
                 check.check(span);
             }
+            new ForkCheck(archive, report).warn(timeline);
             boolean complete = timeline.isComplete();
             check.problems.addAll(0, newestOnly && complete ? List.of() : timeline.damage());
             if (!complete) {

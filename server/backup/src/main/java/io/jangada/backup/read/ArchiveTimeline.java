@@ -185,6 +185,14 @@ public final class ArchiveTimeline {
         }
     }
 
+    /** Returns the segments in the order of their starts, including those that no span has. */
+    List<ArchiveObject> allSegments() {
+        return sizes.keySet().stream()
+                .filter(object -> object.kind() == ArchiveObject.Kind.CHANGES)
+                .sorted(Comparator.comparing(ArchiveObject::from, ORDER).thenComparing(ArchiveObject::name))
+                .toList();
+    }
+
     long bytesOf(ArchiveObject object) {
         return sizes.getOrDefault(object, 0L);
     }

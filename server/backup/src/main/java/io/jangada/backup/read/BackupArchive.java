@@ -143,7 +143,7 @@ public final class BackupArchive implements AutoCloseable {
         return where(all, one -> all.stream().noneMatch(other -> includes(other, one) && !includes(one, other)));
     }
 
-    private boolean includes(ArchiveTimeline later, ArchiveTimeline earlier) {
+    boolean includes(ArchiveTimeline later, ArchiveTimeline earlier) {
         return requireNonNull(histories.get(later)).contains(earlier);
     }
 

@@ -37,6 +37,7 @@ final class RestoreChecks implements ReplayReport {
     long replacedMillis;
 
     private final ArchiveSimulation world;
+    private boolean warnedOfFork;
 
     RestoreChecks(ArchiveSimulation world) {
         this.world = world;
@@ -48,6 +49,7 @@ final class RestoreChecks implements ReplayReport {
     }
 
     private Step restore(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal goal) throws IOException {
+        warnedOfFork = false;
         try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, this)) {
             // A timeline that has lost all its marks looks like one of release 0.4.0, whose plan has a warning.
             boolean losesMarks = world.has(Trouble.LYING_STORE, Trouble.LOST_OBJECT);
@@ -114,7 +116,7 @@ final class RestoreChecks implements ReplayReport {
 
     private void requireLatest(Step got) {
         world.bucket.objects.forEach((name, stored) -> {
-            boolean isReplaced = isHiddenFromImage(stored) && got.millis > stored.millis();
+            boolean isReplaced = warnedOfFork && isHiddenFromImage(stored) && got.millis > stored.millis();
             require(isReplaced || got.includes(stored.step()), "the latest moment lacks archived changes", name);
         });
     }
@@ -243,5 +245,10 @@ final class RestoreChecks implements ReplayReport {
     public void progress(String step, long done, long total) {}
 
     @Override
-    public void warn(String warning) {}
+    public void warn(String warning) {
+        if (warning.contains("has forked")) {
+            require(world.has(Trouble.OLD_IMAGE), "a warning without a fork", warning);
+            warnedOfFork = true;
+        }
+    }
 }

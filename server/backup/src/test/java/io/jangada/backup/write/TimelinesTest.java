@@ -9,6 +9,8 @@ import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.write.ArchiveRig.RigMember;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,29 @@ final class TimelinesTest extends WithRigs {
         follower.awaitArchived();
 
         assertTimelines(before, after);
+    }
+
+    @Test
+    void aForkInsideATimelineIsReported() throws IOException {
+        ArchiveRig original = rig();
+        RigMember old = original.leader();
+        original.put("key", "lost");
+        old.awaitArchived();
+        old.kill();
+        ArchiveRig.awaitEndOfWriters();
+        Path upload = original.archive.resolve(
+                original.timeline().spans().get(0).segments().get(0).path());
+        Path unlisted = Files.move(upload, folder.resolve("unlisted"));
+
+        ArchiveRig image = rig();
+        RigMember leader = image.leader();
+        image.put("key", "new");
+        image.put("key", "newer");
+        leader.awaitArchived();
+        Files.move(unlisted, upload);
+
+        image.assertComplete(1);
+        assertThat(image.warnings).hasSize(2).allMatch(warning -> warning.contains("has forked"));
     }
 
     private static void assertTimelines(ArchiveRig... clusters) throws IOException {
