@@ -6,7 +6,9 @@ import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.cli.output.ProgressLines;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.VersionText;
+import io.jangada.server.config.ConfigException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,6 +36,9 @@ public final class BackupVerifyCommand implements Callable<Integer> {
     @Option(names = "--newest", description = "Start at the newest full backup.")
     private boolean newestOnly;
 
+    @Option(names = "--all", description = "Check all timelines. Default: the one with the newest moment.")
+    private boolean all;
+
     @Mixin
     private ArchiveSession session = new ArchiveSession();
 
@@ -45,19 +50,33 @@ public final class BackupVerifyCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
         return session.run(url, (archive, options, folder) -> {
-            ArchiveTimeline timeline = options.selectNewest(archive, progress);
-            progress.warn(timeline.notes());
-            ArchiveCheck.Result result = ArchiveCheck.run(archive, timeline, folder, progress, newestOnly);
-            result.problems().forEach(problem -> out.println("Damage: " + problem + "."));
-            if (result.problems().isEmpty()) {
-                out.println("Verified " + result.objects() + " objects: the restored states have the recorded hashes.");
+            if (all && !options.timelineName().isEmpty()) {
+                throw new ConfigException("--all and --timeline exclude each other. Give only one of them.");
             }
-            ArchivePoint latest = result.restorable();
-            out.println(
-                    latest == null
-                            ? "No moment can be restored."
-                            : "The latest moment that can be restored is " + latest + ".");
-            return result.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+            boolean intact = true;
+            for (ArchiveTimeline timeline :
+                    all ? archive.timelines() : List.of(options.selectNewest(archive, progress))) {
+                if (all) {
+                    out.println("Timeline " + timeline.name() + ":");
+                }
+                progress.warn(timeline.notes());
+                ArchiveCheck.Result result = ArchiveCheck.run(archive, timeline, folder, progress, newestOnly);
+                print(result, out);
+                intact &= result.problems().isEmpty();
+            }
+            return intact ? ExitCode.OK : ExitCode.FAILED;
         });
+    }
+
+    private static void print(ArchiveCheck.Result result, PrintWriter out) {
+        result.problems().forEach(problem -> out.println("Damage: " + problem + "."));
+        if (result.problems().isEmpty()) {
+            out.println("Verified " + result.objects() + " objects: the restored states have the recorded hashes.");
+        }
+        ArchivePoint latest = result.restorable();
+        out.println(
+                latest == null
+                        ? "No moment can be restored."
+                        : "The latest moment that can be restored is " + latest + ".");
     }
 }

@@ -248,6 +248,9 @@ final class ArchiveCommandsTest {
                 .contains("starts at revision 2000000006");
 
         List<String> names = timelineOptions();
+        assertThat(LocalCommand.run("backup", "verify", url(), "--all").output())
+                .containsSubsequence(
+                        "Timeline ", "restored is revision 6 ", "Timeline ", "restored is revision 1000000003 ");
         assertThat(LocalCommand.run("backup", "prune", url(), names.get(0), "--yes")
                         .output())
                 .contains("it has the newest moment");
