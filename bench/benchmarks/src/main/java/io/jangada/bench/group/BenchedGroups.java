@@ -34,6 +34,9 @@ public final class BenchedGroups implements BenchedNode {
     /** The system property with the number of groups. */
     static final String PROPERTY = "jangada.bench.groups";
 
+    /** The answer to a load that has ended early, because this host has lost all its leaders. */
+    static final String MOVED = "moved";
+
     private static final int STARTING_THREADS = 8;
     private static final Duration RETRY_LIMIT = Duration.ofSeconds(60);
     private static final Executor AFTER_A_PAUSE =
@@ -107,7 +110,7 @@ public final class BenchedGroups implements BenchedNode {
     public String control(String request, String argument) throws InterruptedException {
         return switch (request) {
             case "leaders" -> Integer.toString(leaders().size());
-            case "spread" -> spread(Load.of(argument)).toString();
+            case "spread" -> spread(Load.of(argument));
             case "retries" -> retries.toString();
             default -> BenchedNode.super.control(request, argument);
         };
@@ -118,7 +121,7 @@ public final class BenchedGroups implements BenchedNode {
     }
 
     /** Spreads the clients evenly over the leaders. A load of 0 seconds sends one command to each leader. */
-    private Load.Result spread(Load load) throws InterruptedException {
+    private String spread(Load load) throws InterruptedException {
         List<BenchedNode> leaders = leaders();
         List<BenchedNode> targets = leaders.isEmpty() ? nodes : leaders;
         int clients = load.clients();
@@ -130,13 +133,24 @@ public final class BenchedGroups implements BenchedNode {
         ClosedLoop loop = load.seconds() == 0
                 ? ClosedLoop.counted(target, clients, leaders.size())
                 : ClosedLoop.timed(target, clients, Duration.ofSeconds(load.seconds()));
-        return Load.Result.of(loop.await(RETRY_LIMIT.multipliedBy(2).plusSeconds(load.seconds())));
+        try {
+            return Load.Result.of(loop.await(RETRY_LIMIT.multipliedBy(2).plusSeconds(load.seconds())))
+                    .toString();
+        } catch (IllegalStateException e) {
+            if (e.getCause() instanceof HostCluster.LeadersMovedException) {
+                return MOVED;
+            }
+            throw e;
+        }
     }
 
     /** Repeats a failed command, because leaders change under load and some libraries do not forward commands. */
     private CompletableFuture<?> propose(BenchedNode node, byte[] command, long beginNanos) {
         return node.propose(command).exceptionallyCompose(problem -> {
             retries.incrementAndGet();
+            if (!leads()) {
+                return CompletableFuture.failedFuture(new HostCluster.LeadersMovedException());
+            }
             if (System.nanoTime() - beginNanos > RETRY_LIMIT.toNanos()) {
                 return CompletableFuture.failedFuture(problem);
             }

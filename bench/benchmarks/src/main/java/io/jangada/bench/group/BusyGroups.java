@@ -56,12 +56,12 @@ final class BusyGroups {
     void run(Setup setup, Path parent) throws IOException, InterruptedException {
         Path folder = BenchFolder.begin(parent);
         try (HostCluster hosts = HostCluster.start(setup.library(), setup.groups(), heapMebibytes, folder)) {
-            hosts.run(CLIENTS, 0);
+            hosts.warmUp(CLIENTS, 0);
             // Leaders may move after the start, and each load divides its clients again.
             for (int done = 0; done < warmUpSeconds; done += seconds) {
-                hosts.run(CLIENTS, Math.min(seconds, warmUpSeconds - done));
+                hosts.warmUp(CLIENTS, Math.min(seconds, warmUpSeconds - done));
             }
-            Outcome outcome = measure(hosts, folder);
+            Outcome outcome = HostCluster.repeating(() -> measure(hosts, folder));
             hosts.cluster().requireEqualNodes();
             add(setup, outcome);
         } finally {
@@ -93,8 +93,13 @@ final class BusyGroups {
         costs.add((processes.writtenBytes() - written) / commands);
         HostUsage usage = HostUsage.of(cluster);
         double diskMebibytes = BenchFolder.bytes(folder) / (double) (Cluster.NODES << 20);
-        Double syncs = processes.syncsPerCommand(folder.resolve("syncs"), () -> hosts.run(CLIENTS, 1));
-        costs.add(syncs == null ? null : 1_000 * syncs);
+        try {
+            Double syncs = processes.syncsPerCommand(folder.resolve("syncs"), () -> hosts.run(CLIENTS, 1));
+            costs.add(syncs == null ? null : 1_000 * syncs);
+        } catch (HostCluster.LeadersMovedException e) {
+            // strace slows the hosts, so each attempt could cause elections.
+            costs.add(null);
+        }
         costs.add(diskMebibytes);
         usage.addTo(costs);
         return new Outcome(cluster.settings(), speeds, costs);

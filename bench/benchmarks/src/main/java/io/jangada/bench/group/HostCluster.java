@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class HostCluster implements AutoCloseable {
     private static final long ELECTION_MINUTES = 5;
     private static final long POLL_MILLIS = 100;
+    private static final int ATTEMPTS = 10;
 
     private final Cluster cluster;
     private final int groups;
@@ -63,11 +64,46 @@ final class HostCluster implements AutoCloseable {
                 busy.add(process);
             }
         }
-        Load.Result total = new Load.Result(0, 0, 0, 0, 0, 0);
+        List<String> answers = new ArrayList<>();
         for (MeasuredProcess process : busy) {
-            total = total.plus(Load.Result.of(process.receive()));
+            answers.add(process.receive());
         }
-        return total;
+        if (answers.contains(BenchedGroups.MOVED)) {
+            throw new LeadersMovedException();
+        }
+        return answers.stream().map(Load.Result::of).reduce(new Load.Result(0, 0, 0, 0, 0, 0), Load.Result::plus);
+    }
+
+    /** Executes a load like {@link #run}, but repeats it if the leaders move. */
+    void warmUp(int clients, int seconds) throws IOException, InterruptedException {
+        repeating(() -> run(clients, seconds));
+    }
+
+    /** Repeats a measurement whose load has ended early, because its figures would be too low. */
+    static <T> T repeating(Attempt<T> measurement) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return measurement.run();
+            } catch (LeadersMovedException e) {
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @FunctionalInterface
+    interface Attempt<T> {
+        T run() throws IOException, InterruptedException;
+    }
+
+    /** Ends the load of a host without leaders, because some libraries do not forward commands. */
+    static final class LeadersMovedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        LeadersMovedException() {
+            super("a host has lost all its leaders during the load. Measure on a machine without other work");
+        }
     }
 
     /** Divides the clients between the hosts in proportion to their leaders. */

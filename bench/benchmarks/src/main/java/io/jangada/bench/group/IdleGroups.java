@@ -25,7 +25,7 @@ record IdleGroups(Library library, int groups, int heapMebibytes, int settleSeco
         Path folder = BenchFolder.begin(parent);
         long begin = System.nanoTime();
         try (HostCluster hosts = HostCluster.start(library, groups, heapMebibytes, folder)) {
-            hosts.run(BusyGroups.CLIENTS, 0);
+            hosts.warmUp(BusyGroups.CLIENTS, 0);
             row.add(secondsSince(begin));
             hosts.cluster().requireEqualNodes();
             TimeUnit.SECONDS.sleep(settleSeconds);

@@ -3,6 +3,7 @@ package io.jangada.bench.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.bench.measure.BenchedNode;
+import io.jangada.bench.measure.Load;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,13 @@ final class BenchedGroupsTest {
 
         assertThat(leader.state()).isEqualTo("1");
         assertThat(groups.control("retries", "")).isEqualTo("1");
+    }
+
+    @Test
+    void aHostWithoutLeadersEndsItsLoad() throws InterruptedException {
+        BenchedGroups groups = new BenchedGroups(List.of(new Counting(false)), () -> {});
+
+        assertThat(groups.control("spread", Load.closed(2, 8, 60).toString())).isEqualTo("moved");
     }
 
     @Test
