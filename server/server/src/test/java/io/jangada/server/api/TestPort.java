@@ -150,7 +150,7 @@ public final class TestPort implements AutoCloseable {
         return node;
     }
 
-    Backend backend() {
+    public Backend backend() {
         return backend;
     }
 

@@ -11,6 +11,7 @@ import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.StateReportRequest;
 import io.jangada.server.TestMember;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,25 @@ class DivergenceCheckTest {
             assertThat(alarm.type()).isEqualTo(Alarm.Type.CORRUPT);
             assertThat(alarm.detail()).contains("at revision 2", "jangada member replace");
         });
+    }
+
+    @Test
+    void theFirstComparisonEndsWhenAMajorityAgrees() throws Exception {
+        // The periodic checks run on the same thread, so none comes between these steps.
+        member.timer()
+                .submit(() -> {
+                    CompletableFuture<Void> first = check.begin();
+                    check.check();
+                    StateMark mark = Objects.requireNonNull(member.store().newestMark());
+                    report(mark, 2, hashOf(mark) + 1);
+                    check.check();
+                    assertThat(first).isNotDone();
+
+                    report(mark, 3, hashOf(mark));
+                    check.check();
+                    assertThat(first).isDone();
+                })
+                .get();
     }
 
     @Test

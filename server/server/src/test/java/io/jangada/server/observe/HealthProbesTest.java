@@ -21,6 +21,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +48,22 @@ class HealthProbesTest {
                         [+]non_learner ok
                         ok
                         """);
+    }
+
+    @Test
+    void aStartedMemberIsReadyAfterItsFirstComparison() throws Exception {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try {
+            port.backend().rebuild().begin(timer).get();
+        } finally {
+            timer.shutdown();
+        }
+        assertThat(get("/readyz")).startsWith("503 [-]data_corruption failed: this member still compares");
+        assertThat(get("/livez")).isEqualTo("200 ok\n");
+
+        port.backend().rebuild().compared();
+
+        assertThat(get("/readyz")).isEqualTo("200 ok\n");
     }
 
     @Test
