@@ -12,11 +12,11 @@ import java.util.List;
  * old disk image that has not seen the last uploads of its cluster leaves some with different changes.
  */
 record ForkCheck(BackupArchive archive, ReplayReport report) {
-    /** Warns of the first fork in this timeline, and in each one that it continues. */
+    /** Warns of the first fork in each timeline of this cluster, and in each one that this timeline continues. */
     void warn(ArchiveTimeline timeline) throws IOException {
         ArchiveTimeline listed = archive.named(timeline.name().toString());
         for (ArchiveTimeline each : archive.timelines()) {
-            if (archive.includes(listed, each)) {
+            if (each.name().cluster() == listed.name().cluster() || archive.includes(listed, each)) {
                 compare(each.allSegments());
             }
         }
