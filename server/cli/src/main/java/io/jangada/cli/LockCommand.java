@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "Waits for a lock and runs COMMAND while it holds the lock. Without COMMAND, prints the key of the lock and"
                     + " holds it until Ctrl-C.",
             "%nPut options before COMMAND. Its environment has ETCD_LOCK_KEY and ETCD_LOCK_REV. If the lock is lost,"
-                    + " for example because no server can be reached, COMMAND and its child processes receive SIGTERM.%n"
+                    + " for example because no server can be reached, COMMAND and its descendants get SIGTERM.%n"
         },
         exitCodeList = {
             "0:without COMMAND: a signal released the lock",

@@ -12,9 +12,9 @@ public final class BumpOptions {
                     + " cluster reaches that revision again. To end all such watches, ";
 
     /** The data does not show whether another cluster has already started from it. */
-    static final String REPETITION = System.lineSeparator()
-            + "If clients have used a cluster that was restored or recovered after this state, add its amount to"
-            + " --bump-revision. Otherwise their watches can miss changes.";
+    static final String REPETITION =
+            " If clients have used a cluster that was restored or recovered after this state, add its amount to"
+                    + " --bump-revision. Otherwise their watches can miss changes.";
 
     static final String EXAMPLE = "--bump-revision 1000000000 --mark-compacted";
 
