@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the code for backups and recovery on the pages docs/library/snapshots-and-backups.md and
- * docs/library/failures.md.
+ * docs/library/recovery.md.
  */
 @Timeout(120)
 final class RecoveryPageTest {
@@ -121,6 +121,6 @@ final class RecoveryPageTest {
 
     @Test
     void thePagesShowThisCode() throws IOException {
-        PageCode.requireShown("RecoveryPageTest", 5, "snapshots-and-backups.md", "failures.md");
+        PageCode.requireShown("RecoveryPageTest", 5, "snapshots-and-backups.md", "recovery.md");
     }
 }
