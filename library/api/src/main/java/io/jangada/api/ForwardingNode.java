@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -140,6 +141,11 @@ public abstract class ForwardingNode<R extends @Nullable Object> implements Raft
     @Override
     public CompletableFuture<Integer> lowestStateMachineVersion() {
         return node.lowestStateMachineVersion();
+    }
+
+    @Override
+    public CompletableFuture<Map<NodeId, Integer>> stateMachineVersions() {
+        return node.stateMachineVersions();
     }
 
     @Override

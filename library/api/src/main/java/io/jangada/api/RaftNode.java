@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -303,6 +304,15 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */
     default CompletableFuture<Integer> lowestStateMachineVersion() {
+        throw new UnsupportedOperationException(getClass() + " does not report versions");
+    }
+
+    /**
+     * Returns the version of each member, by the rules of {@link #lowestStateMachineVersion}.
+     *
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default CompletableFuture<Map<NodeId, Integer>> stateMachineVersions() {
         throw new UnsupportedOperationException(getClass() + " does not report versions");
     }
 

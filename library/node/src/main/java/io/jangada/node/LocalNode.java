@@ -50,7 +50,9 @@ import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
 import io.jangada.node.thread.CallbackExecutor;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -335,7 +337,18 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
 
     @Override
     public CompletableFuture<Integer> lowestStateMachineVersion() {
-        return checks.lowestVersion(writer::read);
+        CompletableFuture<Integer> lowest = new CompletableFuture<>();
+        // thenApply would wrap a RaftException.
+        stateMachineVersions()
+                .handle((all, failure) -> failure == null
+                        ? lowest.complete(Collections.min(all.values()))
+                        : lowest.completeExceptionally(failure));
+        return lowest;
+    }
+
+    @Override
+    public CompletableFuture<Map<NodeId, Integer>> stateMachineVersions() {
+        return checks.versions(writer::read);
     }
 
     @Override

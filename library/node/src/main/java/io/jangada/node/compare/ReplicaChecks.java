@@ -8,6 +8,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.Raft;
 import io.jangada.core.message.StateNotice;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.observe.Observers;
@@ -89,8 +90,8 @@ public final class ReplicaChecks {
         }
     }
 
-    /** See {@code RaftNode.lowestStateMachineVersion}. Thread-safe. */
-    public CompletableFuture<Integer> lowestVersion(Consumer<Request.Read<?>> reader) {
+    /** See {@code RaftNode.stateMachineVersions}. Thread-safe. */
+    public CompletableFuture<Map<NodeId, Integer>> versions(Consumer<Request.Read<?>> reader) {
         return afterRead(Long.MAX_VALUE, reader, versions::request);
     }
 

@@ -5,10 +5,12 @@ import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.request.RequestFuture;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -16,7 +18,7 @@ import java.util.TreeSet;
  * because a member can restart with older code. Only for the thread of the loop.
  */
 final class VersionSurvey {
-    private record Call(long number, long deadlineNanos, RequestFuture<Integer> future) {}
+    private record Call(long number, long deadlineNanos, RequestFuture<Map<NodeId, Integer>> future) {}
 
     private final List<Call> calls = new ArrayList<>();
     private final Map<NodeId, StateNotice> answers = new HashMap<>();
@@ -29,7 +31,7 @@ final class VersionSurvey {
         this.number = firstNumber;
     }
 
-    void request(RequestFuture<Integer> future, Turn turn) {
+    void request(RequestFuture<Map<NodeId, Integer>> future, Turn turn) {
         calls.add(new Call(++number, turn.nowNanos() + turn.patienceNanos(), future));
         askAtNanos = turn.nowNanos();
     }
@@ -62,18 +64,18 @@ final class VersionSurvey {
     }
 
     private boolean ends(Call call, Set<NodeId> peers, Turn turn) {
-        long lowest = own;
+        Map<NodeId, Integer> versions = new TreeMap<>(Map.of(turn.self(), own));
         for (NodeId peer : peers) {
             StateNotice answer = answers.get(peer);
             if (answer != null && answer.id() >= call.number) {
-                lowest = Math.min(lowest, answer.value());
+                versions.put(peer, (int) answer.value());
             } else if (turn.isTooOld(peer) || turn.nowNanos() >= call.deadlineNanos) {
-                lowest = 0;
+                versions.put(peer, 0);
             } else {
                 return false;
             }
         }
-        call.future.succeed((int) lowest);
+        call.future.succeed(Collections.unmodifiableMap(versions));
         return true;
     }
 }

@@ -8,6 +8,7 @@ import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.world.Plans;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +48,11 @@ record SimComparisons(SimWorld world, Map<NodeId, ObservedProcess> processes) {
                         && !members.infoOf(each.id()).isWitness())
                 .forEach(
                         each -> versions.put(each, each.isAlive() ? each.state().stateMachineVersion() : 0));
-        CompletableFuture<Integer> asked = process.client().lowestStateMachineVersion();
+        CompletableFuture<Integer> asked = process.id().value() % 2 == 0
+                ? process.client().lowestStateMachineVersion()
+                : process.client()
+                        .stateMachineVersions()
+                        .handle((all, failure) -> failure == null ? Collections.min(all.values()) : 0);
         process.expectEnd("lowestStateMachineVersion", asked, null);
         process.then(asked, (lowest, failure) -> {
             // The checkers see a removal that this turn has committed only after the turn.
