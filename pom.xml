@@ -34,6 +34,7 @@
     <module>integrations/admin</module>
     <module>integrations/rocksdb</module>
     <module>integrations/coordination</module>
+    <module>integrations/objects</module>
     <module>integrations/spring-boot-starter</module>
     <module>server/kv</module>
     <module>server/backup</module>
@@ -59,6 +60,8 @@
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.86.0</grpc.version>
     <gson.version>2.15.0</gson.version>
+    <jackson-databind.version>2.23.0</jackson-databind.version>
+    <objenesis.version>3.6</objenesis.version>
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jazzer.version>0.30.0</jazzer.version>

@@ -103,6 +103,11 @@
       </dependency>
       <dependency>
         <groupId>io.jangada</groupId>
+        <artifactId>jangada-objects</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
         <artifactId>jangada-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

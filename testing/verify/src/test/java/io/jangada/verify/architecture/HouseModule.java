@@ -23,6 +23,7 @@ enum HouseModule {
     ADMIN("io.jangada.admin"),
     ROCKSDB("io.jangada.rocksdb"),
     COORDINATION("io.jangada.coordination"),
+    OBJECTS("io.jangada.objects"),
     SPRING("io.jangada.spring"),
     EXAMPLES("io.jangada.examples"),
     TESTKIT("io.jangada.testkit"),
@@ -59,10 +60,22 @@ enum HouseModule {
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
             case ADMIN -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
             case ROCKSDB -> EnumSet.of(CORE, API, STORAGE, SESSION);
-            case COORDINATION -> EnumSet.of(CORE, API, SESSION, BUNDLE, REMOTE);
+            case COORDINATION, OBJECTS -> EnumSet.of(CORE, API, SESSION, BUNDLE, REMOTE);
             case SPRING ->
-                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, REMOTE, COORDINATION);
-            case EXAMPLES -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, REMOTE, ADMIN, ROCKSDB);
+                EnumSet.of(
+                        CORE,
+                        API,
+                        NODE,
+                        STORAGE,
+                        TRANSPORT,
+                        SESSION,
+                        BUNDLE,
+                        MICROMETER,
+                        REMOTE,
+                        COORDINATION,
+                        OBJECTS);
+            case EXAMPLES ->
+                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, REMOTE, ADMIN, ROCKSDB, OBJECTS);
             case TESTKIT -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
             case SERVER ->
                 EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, KV, BACKUP, ETCD);

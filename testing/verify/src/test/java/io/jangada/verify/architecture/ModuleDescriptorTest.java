@@ -52,7 +52,10 @@ final class ModuleDescriptorTest {
             Map.entry("io.jangada.admin", Set.of("io.jangada")),
             requires("io.jangada.rocksdb", "api", "storage", "session"),
             Map.entry("io.jangada.coordination", Set.of("io.jangada", "io.jangada.remote")),
-            Map.entry("io.jangada.spring", Set.of("io.jangada", "io.jangada.micrometer", "io.jangada.coordination")),
+            Map.entry(
+                    "io.jangada.spring",
+                    Set.of("io.jangada", "io.jangada.micrometer", "io.jangada.coordination", "io.jangada.objects")),
+            Map.entry("io.jangada.objects", Set.of("io.jangada", "io.jangada.remote")),
             Map.entry(
                     "io.jangada.testkit",
                     Set.of(
@@ -111,8 +114,12 @@ final class ModuleDescriptorTest {
     void onlyWhatUsersNeedIsExported() {
         EXPORTS.forEach((name, exports) ->
                 assertThat(exports(name)).as("exports of %s", name).isEqualTo(exports));
-        for (String name :
-                Set.of("io.jangada.node", "io.jangada.admin", "io.jangada.rocksdb", "io.jangada.coordination")) {
+        for (String name : Set.of(
+                "io.jangada.node",
+                "io.jangada.admin",
+                "io.jangada.rocksdb",
+                "io.jangada.coordination",
+                "io.jangada.objects")) {
             assertThat(exports(name)).containsExactly(name);
         }
     }

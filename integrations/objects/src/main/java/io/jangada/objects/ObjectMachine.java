@@ -1,0 +1,245 @@
+package io.jangada.objects;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.objects.json.JsonOut;
+import io.jangada.objects.json.UnstorableException;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionStateMachine;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of a replicated object.
+ *
+ * <p>The log decides which lines of the schema are <em>enabled</em>. Commands, events, snapshots and digests have only
+ * those, so members with different releases agree. A member stops if it does not know an enabled line.
+ */
+final class ObjectMachine<S> implements StateMachine<byte[]> {
+    private static final byte[] DONE = RequestCodec.ofText(ObjectReplies.RESULT, "null");
+
+    final ObjectModel<S> model;
+    final EventBacklog events = new EventBacklog();
+    final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(this, ResultCodec.BYTES);
+
+    /** Empty in a new group. Each change and each restore stores another object. */
+    volatile Set<String> enabled = Set.of();
+
+    /** Runs after each batch and restore that leaves events. */
+    volatile Runnable onEvents = () -> {};
+
+    /** The thread that runs a command or query at the moment, or null. */
+    volatile @Nullable Thread caller;
+
+    S state;
+    private CheckBudget commandChecks = new CheckBudget();
+    private final CheckBudget queryChecks = new CheckBudget();
+
+    ObjectMachine(ObjectModel<S> model) {
+        this.model = model;
+        this.state = model.newState();
+    }
+
+    @Override
+    public void validateProposal(byte[] request) {
+        switch (RequestCodec.kindOf(request)) {
+            case RequestCodec.ENABLE -> model.parseSchema(RequestCodec.textOf(request));
+            case RequestCodec.DELIVERED -> deliveredId(request);
+            default -> commandOf(request);
+        }
+    }
+
+    private static long deliveredId(byte[] request) {
+        return Long.parseLong(RequestCodec.textOf(request));
+    }
+
+    private Command<S, ?> commandOf(byte[] request) {
+        return (Command<S, ?>) model.commandCodec.decode(model.commands, request, model.filter(enabled));
+    }
+
+    @Override
+    public byte[] apply(long index, long term, byte[] request) {
+        if (RequestCodec.kindOf(request) == RequestCodec.ENABLE) {
+            return enable(model.parseSchema(RequestCodec.textOf(request)));
+        } else if (RequestCodec.kindOf(request) == RequestCodec.DELIVERED) {
+            events.removeUpTo(deliveredId(request));
+            return DONE;
+        } else if (events.rejectsCommands()) {
+            return RequestCodec.ofText(ObjectReplies.OVERLOADED, EventBacklog.FULL);
+        }
+        Command<S, ?> command;
+        try {
+            command = commandOf(request);
+        } catch (UnstorableException e) {
+            // A restore can disable a line after the validation. Any other failure may differ between members.
+            if (!e.isUnknown()) {
+                throw e;
+            }
+            return RequestCodec.ofText(ObjectReplies.REJECTED, e.getMessage());
+        }
+        return execute(command, new CommandRun(index, sessions.logTimeMillis(), model.events, model.filter(enabled)));
+    }
+
+    private byte[] enable(Set<String> schema) {
+        if (schema.size() > enabled.size() && schema.containsAll(enabled)) {
+            try {
+                // Each member has run its new code from another entry on, so the new fields differ. This resets them.
+                state = restoredCopy();
+            } catch (UnstorableException e) {
+                return RequestCodec.ofText(ObjectReplies.REJECTED, e.getMessage());
+            }
+            commandChecks = new CheckBudget();
+            enabled = schema;
+        }
+        return DONE;
+    }
+
+    S restoredCopy() {
+        return enabled.isEmpty() ? state : model.read(bytes(ObjectModel.MAX_STATE_BYTES));
+    }
+
+    byte[] bytes(int maxBytes) {
+        return model.write(state, enabled.isEmpty() ? model.schema : enabled, maxBytes);
+    }
+
+    private byte[] execute(Command<S, ?> command, CommandRun run) {
+        String name = model.commands.lineOf(command);
+        byte[] before = commandChecks.before(name, () -> bytes(CheckBudget.MAX_STATE_BYTES));
+        byte[] reply = call(command, run);
+        if (before != null) {
+            try {
+                byte[] unused = bytes(ObjectModel.MAX_STATE_BYTES);
+            } catch (UnstorableException e) {
+                commandChecks.refused(name);
+                state = model.read(before);
+                return RequestCodec.ofText(
+                        ObjectReplies.REJECTED,
+                        "The " + name + " was undone, because its state cannot be stored. " + e.getMessage());
+            }
+        }
+        run.events.forEach(event -> events.add(event, run.nowMillis));
+        return reply;
+    }
+
+    private byte[] call(Command<S, ?> command, CommandRun run) {
+        caller = Thread.currentThread();
+        try {
+            return ObjectReplies.of(model.commandCodec.resultOf(command), command.applyTo(state, run));
+        } catch (VirtualMachineError | LinkageError e) {
+            throw e; // The command can succeed on other members.
+        } catch (Throwable e) {
+            if (e instanceof NullPointerException && namesAddedField(String.valueOf(e.getMessage()))) {
+                throw new IllegalStateException(
+                        "A command of the previous release fails on an added field, so its"
+                                + " effect would be lost. Make the code accept null there, and skip no entry: "
+                                + e.getMessage(),
+                        e);
+            }
+            return ObjectReplies.failed(e);
+        } finally {
+            caller = null;
+        }
+    }
+
+    private boolean namesAddedField(String message) {
+        return model.additionsTo(enabled).stream()
+                .filter(line -> line.contains(": "))
+                .map(line -> Pattern.quote(line.substring(line.indexOf('.') + 1, line.indexOf(": "))))
+                .anyMatch(field ->
+                        message.matches("(?is).*(\\.(get)?" + field + "(\\(\\))?\" is null|parameter " + field + ")"));
+    }
+
+    /** Runs a query, and converts its result while the state is unchanged. */
+    <R extends @Nullable Object, T extends @Nullable Object> T read(Query<? super S, R> query, Function<R, T> converter)
+            throws Exception {
+        String name = query.getClass().getName();
+        byte[] before = queryChecks.before(name, () -> bytes(CheckBudget.MAX_STATE_BYTES));
+        caller = Thread.currentThread();
+        try {
+            return converter.apply(query.readFrom(state));
+        } finally {
+            caller = null;
+            requireUnchanged(name, before);
+        }
+    }
+
+    private void requireUnchanged(String query, byte @Nullable [] before) {
+        if (before != null && !hasState(before)) {
+            queryChecks.refused(query);
+            state = model.read(before);
+            throw new IllegalStateException(
+                    "The query " + query + " has changed the state, and was undone. Use a command");
+        }
+    }
+
+    private boolean hasState(byte[] expected) {
+        try {
+            return Arrays.equals(expected, bytes(expected.length));
+        } catch (UnstorableException e) {
+            return false;
+        }
+    }
+
+    /** Answers the query of a remote client. */
+    byte[] query(byte[] request) {
+        try {
+            Query<S, ?> query = (Query<S, ?>) model.queryCodec.decode(model.queries, request, JsonOut.ALL);
+            return read(query, result -> ObjectReplies.of(model.queryCodec.resultOf(query), result));
+        } catch (UnstorableException e) {
+            return RequestCodec.ofText(ObjectReplies.REJECTED, e.getMessage());
+        } catch (Throwable e) {
+            return ObjectReplies.failed(e);
+        }
+    }
+
+    @Override
+    public void batchApplied(long index) {
+        if (events.bytes() > 0) {
+            onEvents.run();
+        }
+    }
+
+    /** The snapshot reads its state once, because the node deletes its log for it. */
+    @Override
+    public Optional<StateSnapshot> snapshot() {
+        return Optional.of(new ObjectSnapshot(enabled, events, commandChecks, storedState(), model::read));
+    }
+
+    @Override
+    public Optional<StateSnapshot> stateForDigest() {
+        return Optional.of(new ObjectSnapshot(enabled, events, null, storedState(), any -> {}));
+    }
+
+    /** A group without a schema has executed no command, and its members may still have different classes. */
+    private byte[] storedState() {
+        return enabled.isEmpty() ? new byte[0] : bytes(ObjectModel.MAX_STATE_BYTES);
+    }
+
+    @Override
+    public void restore(long index, long term, InputStream snapshot) throws IOException {
+        DataInputStream in = new DataInputStream(snapshot);
+        Set<String> schema = model.parseSchema(ObjectSnapshot.readSchema(in));
+        events.readFrom(in);
+        commandChecks = CheckBudget.readFrom(in);
+        state = schema.isEmpty() ? model.newState() : model.read(ObjectSnapshot.readBlock(in));
+        enabled = schema;
+        batchApplied(index);
+    }
+
+    @Override
+    public int digestFormat() {
+        return 1;
+    }
+
+    @Override
+    public int stateMachineVersion() {
+        return model.version;
+    }
+}

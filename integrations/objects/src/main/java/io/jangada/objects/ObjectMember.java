@@ -1,0 +1,92 @@
+package io.jangada.objects;
+
+import io.jangada.api.RaftNode;
+import io.jangada.api.ReadLevel;
+import io.jangada.objects.json.JsonOut;
+import io.jangada.objects.json.Shapes;
+import io.jangada.objects.json.ValueShape;
+import io.jangada.session.SessionClock;
+import io.jangada.session.SessionOptions;
+import io.jangada.session.SessionReply;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the parts of a replicated object to its node. It has no threads, so a simulation can run it. */
+final class ObjectMember<S> {
+    static final SessionOptions OPTIONS = SessionOptions.DEFAULT.withWaiting(true);
+
+    final RaftNode<SessionReply<byte[]>> node;
+    final ObjectMachine<S> machine;
+    final SessionClock clock;
+    final SchemaGate gate;
+    final GatedNode gated;
+    final EventDelivery delivery;
+
+    /** For the gate, the delivery and the listener, which must not queue after the commands that wait for them. */
+    final SessionKeeper ownSession;
+
+    private final SessionKeeper callerSession;
+    private final ValueShape anything = Shapes.anything();
+
+    ObjectMember(
+            RaftNode<SessionReply<byte[]>> node,
+            ObjectMachine<S> machine,
+            SessionOptions options,
+            SessionClock clock,
+            OutboxListener<Object> listener,
+            Executor listenerThread) {
+        this.node = node;
+        this.machine = machine;
+        this.clock = clock;
+        this.ownSession = new SessionKeeper(node, OPTIONS, clock);
+        this.gate = new SchemaGate(node, machine, ownSession, clock);
+        this.gated = new GatedNode(node, gate, machine.events, clock);
+        this.callerSession = new SessionKeeper(gated, options, clock);
+        this.delivery = new EventDelivery(this, listener, listenerThread);
+    }
+
+    void start() {
+        gate.start();
+        delivery.start();
+    }
+
+    <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command, Executor callbacks) {
+        requireOutside();
+        SessionKeeper session = Thread.currentThread().equals(delivery.caller) ? ownSession : callerSession;
+        return machine.model.commandCodec.call(
+                command,
+                bytes -> {
+                    // An unregistered class can have the name of a registered one.
+                    String unused = machine.model.commands.lineOf(command);
+                    return session.submit(bytes);
+                },
+                callbacks);
+    }
+
+    <R extends @Nullable Object> CompletableFuture<R> read(
+            ReadLevel level, Query<? super S, R> query, Executor callbacks) {
+        requireOutside();
+        CompletableFuture<R> copied = node.read(level, () -> {
+            try {
+                return machine.read(query, result -> JsonOut.copy(anything, result));
+            } catch (Throwable e) {
+                // The original can refer to the state.
+                throw ObjectReplies.exceptionOf(ObjectReplies.failed(e));
+            }
+        });
+        return ObjectReplies.passOn(copied, result -> result, callbacks);
+    }
+
+    void requireOutside() {
+        if (Thread.currentThread().equals(machine.caller)) {
+            throw new IllegalStateException(
+                    "A command or query cannot call its Replicated. Use the state, or emit an event");
+        }
+    }
+
+    void closeSessions() {
+        callerSession.close();
+        ownSession.close();
+    }
+}

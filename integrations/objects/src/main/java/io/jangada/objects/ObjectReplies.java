@@ -1,0 +1,105 @@
+package io.jangada.objects;
+
+import io.jangada.api.error.CommandRejectedException;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.OverloadedException;
+import io.jangada.objects.json.JsonIn;
+import io.jangada.objects.json.JsonOut;
+import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.json.ValueShape;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the outcome of a request, in the frame of {@link RequestCodec}. */
+final class ObjectReplies {
+    static final byte RESULT = 'R';
+
+    /** The class, the location and the message of an exception follow, as lines. */
+    static final byte FAILED = 'F';
+
+    static final byte REJECTED = 'X';
+    static final byte OVERLOADED = 'O';
+
+    private static final int MAX_MESSAGE_CHARS = 4_000;
+    private static final Pattern LIBRARY = Pattern.compile("(java|jdk|kotlin)\\..*");
+
+    private ObjectReplies() {}
+
+    static byte[] of(ValueShape shape, @Nullable Object result) {
+        try {
+            return RequestCodec.framed(
+                    RESULT, JsonOut.write(shape, result, JsonOut.Mode.RESULT, JsonOut.ALL, JsonOut.MAX_MESSAGE_BYTES));
+        } catch (UnstorableException e) {
+            return failed(noResult(e));
+        }
+    }
+
+    private static Exception noResult(UnstorableException why) {
+        return new IllegalStateException("The call took effect, but its result cannot be copied. " + why.getMessage());
+    }
+
+    static byte[] failed(Throwable why) {
+        String message =
+                Objects.requireNonNullElse(why.getMessage(), why.getClass().getName());
+        String location = Stream.of(why.getStackTrace())
+                .filter(frame -> !LIBRARY.matcher(frame.getClassName()).matches())
+                .findFirst()
+                .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                .orElse("an unknown line");
+        return RequestCodec.ofText(
+                FAILED,
+                why.getClass().getName() + "\n" + location + "\n"
+                        + message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)));
+    }
+
+    static <R extends @Nullable Object> R decode(ValueShape shape, byte[] reply) {
+        if (RequestCodec.kindOf(reply) != RESULT) {
+            throw exceptionOf(reply);
+        }
+        try {
+            return JsonIn.read(shape, reply, RequestCodec.HEADER_BYTES, JsonOut.Mode.RESULT, JsonOut.ALL);
+        } catch (UnstorableException e) {
+            throw exceptionOf(failed(noResult(e)));
+        }
+    }
+
+    static RuntimeException exceptionOf(byte[] reply) {
+        return switch (RequestCodec.kindOf(reply)) {
+            case FAILED -> {
+                String[] lines = RequestCodec.textOf(reply).split("\n", 3);
+                yield new CommandFailedException(lines[0], lines[2], lines[1]);
+            }
+            case REJECTED -> new CommandRejectedException(RequestCodec.textOf(reply), null);
+            case OVERLOADED -> new OverloadedException(RequestCodec.textOf(reply));
+            default ->
+                new OutcomeUnknownException(
+                        "The reply is not from a replicated object in format 1. Check the addresses");
+        };
+    }
+
+    /** Returns a future that completes on the executor. Unlike {@code thenApplyAsync}, it wraps no exception. */
+    static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> passOn(
+            CompletableFuture<T> source, Function<T, R> decoder, Executor callbacks) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        source.whenComplete((value, failure) -> callbacks.execute(() -> {
+            try {
+                boolean unused = failure == null
+                        ? result.complete(decoder.apply(value))
+                        : result.completeExceptionally(causeOf(failure));
+            } catch (RuntimeException | Error e) {
+                result.completeExceptionally(e);
+            }
+        }));
+        return result;
+    }
+
+    static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+}

@@ -1,0 +1,19 @@
+package io.jangada.objects;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read of a {@link Replicated} object. On a member, it can be a lambda. A {@link ReplicatedClient} needs a record
+ * that the members have {@linkplain Replicated.Builder#queries registered}.
+ *
+ * @param <S> the state
+ * @param <R> the result
+ */
+@FunctionalInterface
+public interface Query<S, R extends @Nullable Object> {
+    /**
+     * Returns the result, of which the caller gets a copy. Commands wait for this method. It must not change the state,
+     * or keep a reference to it. An exception fails only this call, with a {@link CommandFailedException}.
+     */
+    R readFrom(S state) throws Exception;
+}

@@ -1,0 +1,131 @@
+package io.jangada.objects.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one value as JSON. Equal states give equal bytes. */
+public final class JsonOut {
+    /** A schema that has every line. */
+    public static final Predicate<String> ALL = line -> true;
+
+    /** The largest command, query, result or event. */
+    public static final int MAX_MESSAGE_BYTES = 16 << 20;
+
+    static final int MAX_DEPTH = 100;
+    static final JsonFactory JSON = new JsonFactory();
+
+    /** The rules for a value. */
+    public enum Mode {
+        /** Keeps shared references, and accepts only collections that are restored exactly. */
+        STATE,
+        /** Omits empty fields, so that older members accept it. Refuses shared references. */
+        COMMAND,
+        /** Leaves the replica, so it only needs equal content. The reader skips unknown fields. */
+        RESULT
+    }
+
+    final JsonGenerator json;
+    final Mode mode;
+    final Predicate<String> schema;
+    final List<ValueShape> runtimeShapes = new ArrayList<>();
+
+    /** Rises with each written value that is mutable or has no {@code equals}. Only such values are shared. */
+    long identities;
+
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final IdentityHashMap<Object, Integer> numbers = new IdentityHashMap<>(2);
+    private final int maxBytes;
+    private int nextNumber;
+    private int depth;
+
+    private JsonOut(Mode mode, Predicate<String> schema, int maxBytes) {
+        this.mode = mode;
+        this.schema = schema;
+        this.maxBytes = maxBytes;
+        try {
+            this.json = JSON.createGenerator(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the bytes of a value, without the fields that the schema lacks. */
+    public static byte[] write(
+            ValueShape shape, @Nullable Object value, Mode mode, Predicate<String> schema, int maxBytes) {
+        return new JsonOut(mode, schema, maxBytes).whole(shape, value, shape.rootPath());
+    }
+
+    /** Returns a deep copy. */
+    public static <T extends @Nullable Object> T copy(ValueShape anything, T value) {
+        if (value == null || ScalarShape.of(value.getClass()) != null) {
+            return value;
+        }
+        JsonOut out = new JsonOut(Mode.RESULT, ALL, MAX_MESSAGE_BYTES);
+        return JsonIn.read(anything, out.whole(anything, value, anything.name), 0, Mode.RESULT, ALL, out.runtimeShapes);
+    }
+
+    static void probe(ValueShape shape, Object value) {
+        new JsonOut(Mode.STATE, ALL, Integer.MAX_VALUE).whole(shape, value, "");
+    }
+
+    private byte[] whole(ValueShape shape, @Nullable Object value, String path) {
+        try (json) {
+            write(shape, value);
+        } catch (UnstorableException e) {
+            throw e.in(path);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    void write(ValueShape shape, @Nullable Object value) throws IOException {
+        boolean numbered = mode != Mode.RESULT && shape.isNumbered();
+        Integer earlier = numbered ? numbers.get(value) : null;
+        if (++depth > MAX_DEPTH) {
+            throw tooDeep();
+        } else if (value == null) {
+            json.writeNull();
+        } else if (earlier == null) {
+            writeNew(shape, value, numbered);
+        } else if (mode == Mode.STATE) {
+            identities++;
+            json.writeNumber(earlier);
+        } else {
+            throw new UnstorableException("another field has the same mutable object. Pass a copy, or an id");
+        }
+        depth--;
+        if (bytes.size() + json.getOutputBuffered() > maxBytes) {
+            throw new UnstorableException("the whole value has more than " + maxBytes + " bytes. Use a smaller one");
+        }
+    }
+
+    private void writeNew(ValueShape shape, Object value, boolean numbered) throws IOException {
+        long before = identities;
+        try {
+            shape.write(value, this);
+        } catch (UnstorableException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new UnstorableException("writing it throws " + e, e);
+        }
+        if (numbered && identities != before) {
+            numbers.put(value, nextNumber);
+        }
+        // Immutable values count too, so that the numbers stay valid if a later version makes their class mutable.
+        nextNumber += numbered ? 1 : 0;
+    }
+
+    static UnstorableException tooDeep() {
+        return new UnstorableException(
+                "it is in a cycle, or nested more than " + MAX_DEPTH + " levels deep. Refer to other objects by an id");
+    }
+}

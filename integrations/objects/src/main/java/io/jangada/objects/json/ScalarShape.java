@@ -1,0 +1,125 @@
+package io.jangada.objects.json;
+
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Currency;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable value of Java with one JSON token. Its text is the same in all versions of Java. */
+final class ScalarShape extends ValueShape {
+    /** Each version of Jackson reads this many. */
+    private static final int MAX_STRING_CHARS = 4_000_000;
+
+    /** Parsing a number takes quadratic time. */
+    private static final int MAX_OTHER_CHARS = 10_000;
+
+    private static final Map<Class<?>, ScalarShape> ALL = new HashMap<>();
+
+    static {
+        add(Boolean.class, boolean.class, Boolean::valueOf);
+        add(Byte.class, byte.class, Byte::valueOf);
+        add(Short.class, short.class, Short::valueOf);
+        add(Integer.class, int.class, Integer::valueOf);
+        add(Long.class, long.class, Long::valueOf);
+        add(Float.class, float.class, Float::valueOf);
+        add(Double.class, double.class, Double::valueOf);
+        add(Character.class, char.class, text -> text.charAt(0));
+        add(String.class, text -> text);
+        add(Void.class, Void.class::cast);
+        add(BigInteger.class, BigInteger::new);
+        add(BigDecimal.class, BigDecimal::new);
+        add(UUID.class, UUID::fromString);
+        add(URI.class, URI::create);
+        add(Currency.class, Currency::getInstance);
+        add(Instant.class, Instant::parse);
+        add(Duration.class, Duration::parse);
+        add(Period.class, Period::parse);
+        add(LocalDate.class, LocalDate::parse);
+        add(LocalTime.class, LocalTime::parse);
+        add(LocalDateTime.class, LocalDateTime::parse);
+        add(OffsetDateTime.class, OffsetDateTime::parse);
+        add(ZonedDateTime.class, ZonedDateTime::parse);
+        add(YearMonth.class, YearMonth::parse);
+        add(ZoneId.class, ZoneId::of);
+    }
+
+    private final Class<?> boxed;
+    private final Function<String, ?> parser;
+    private final @Nullable Object zero;
+
+    private ScalarShape(Class<?> type, Class<?> boxed, Function<String, ?> parser) {
+        super(type.getSimpleName(), type);
+        this.boxed = boxed;
+        this.parser = parser;
+        this.zero = Array.get(Array.newInstance(type, 1), 0);
+    }
+
+    private static <T> void add(Class<T> type, Function<String, T> parser) {
+        add(type, type, parser);
+    }
+
+    private static <T> void add(Class<T> boxed, Class<T> primitive, Function<String, T> parser) {
+        ALL.put(boxed, new ScalarShape(boxed, boxed, parser));
+        ALL.put(primitive, new ScalarShape(primitive, boxed, parser));
+    }
+
+    static @Nullable ScalarShape of(Class<?> type) {
+        return ALL.get(ZoneId.class.isAssignableFrom(type) ? ZoneId.class : type);
+    }
+
+    @Override
+    void write(Object value, JsonOut out) throws IOException {
+        if (!boxed.isInstance(value)) {
+            throw new UnstorableException("it holds a " + value.getClass().getName() + ". Store a " + name);
+        } else if (value instanceof Long || value instanceof Integer) {
+            out.json.writeNumber(((Number) value).longValue());
+        } else if (value instanceof Boolean flag) {
+            out.json.writeBoolean(flag);
+        } else if (value instanceof Double || value instanceof Float) {
+            // Java 19 has changed the decimal form, so members would have different digests.
+            out.json.writeString(Double.toHexString(((Number) value).doubleValue()));
+        } else {
+            out.json.writeString(limited(value.toString()));
+        }
+    }
+
+    @Override
+    Object read(JsonIn in) throws IOException {
+        in.require(
+                type == Boolean.class || type == boolean.class
+                        ? in.json.currentToken().isBoolean()
+                        : in.json.currentToken().isScalarValue());
+        return parser.apply(limited(in.json.getText()));
+    }
+
+    private String limited(String text) {
+        int limit = type == String.class ? MAX_STRING_CHARS : MAX_OTHER_CHARS;
+        if (text.length() > limit) {
+            throw new UnstorableException("it has " + text.length() + " characters. Use at most " + limit);
+        }
+        return text;
+    }
+
+    @Override
+    @Nullable
+    Object empty() {
+        return zero;
+    }
+}

@@ -1,0 +1,97 @@
+package io.jangada.objects;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** States that would come back different are refused at the start, with their path. */
+final class RefusedStateTest {
+    record Maps(Map<String, Set<String>> tags) {}
+
+    static class Animal {}
+
+    record Zoo(List<Animal> animals) {}
+
+    record Untyped(Map<String, Object> values) {}
+
+    static final class Cached {
+        transient long sum;
+    }
+
+    static final class Numbered {
+        static long next;
+        long id;
+    }
+
+    static final class Linked {
+        final Linked next = this;
+    }
+
+    static final class Account {
+        final Set<String> owners = new HashSet<>();
+    }
+
+    record Accounts(List<Account> all) {}
+
+    record Doubled(int cents) {
+        Doubled {
+            cents *= 2;
+        }
+    }
+
+    record Keys(Set<List<String>> keys) {}
+
+    record Started(UUID id) {}
+
+    private static void refused(Supplier<?> state, String message) {
+        assertThatThrownBy(() -> Replicated.builder(state).start())
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void collectionsWithAnOrderThatIsNotStored() {
+        refused(() -> new Maps(new HashMap<>()), "Maps.tags: this java.util.HashMap");
+        refused(() -> new Maps(Map.of("tea", Set.of("a", "b"))), "Maps.tags[tea]: this");
+        refused(() -> new Maps(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)), "Maps.tags: this java.util.TreeMap");
+        refused(() -> new Maps(new LinkedHashMap<>(1, 1, true)), "Maps.tags: this java.util.LinkedHashMap");
+        refused(() -> new Maps(Collections.unmodifiableMap(new TreeMap<>())), "Maps.tags: this");
+        refused(() -> new Accounts(List.of()), "Accounts.all[].owners: this java.util.HashSet");
+        refused(
+                () -> {
+                    Keys state = new Keys(new LinkedHashSet<>(List.of(new ArrayList<>())));
+                    state.keys.iterator().next().add("changed");
+                    return state;
+                },
+                "Keys.keys[0]: a key");
+    }
+
+    @Test
+    void fieldsThatWouldBeLost() {
+        refused(() -> new Zoo(List.of()), "Zoo.animals: " + Animal.class.getName() + " can have subclasses");
+        refused(() -> new Untyped(Map.of()), "Untyped.values: java.lang.Object");
+        refused(Cached::new, "Cached.sum: a transient");
+        refused(Numbered::new, "Numbered.next: a static");
+        refused(Linked::new, "cycle");
+        refused(() -> new Doubled(1), "Doubled.cents: the constructor changes");
+    }
+
+    @Test
+    void suppliersThatMakeReplicasDiffer() {
+        Maps shared = new Maps(new TreeMap<>());
+        refused(() -> shared, "a new, equal object");
+        refused(() -> new Started(UUID.randomUUID()), "a new, equal object");
+    }
+}

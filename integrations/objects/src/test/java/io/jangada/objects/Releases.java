@@ -1,0 +1,136 @@
+package io.jangada.objects;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Three releases of one shop. The second and the branch both extend the first. */
+final class Releases {
+    private Releases() {}
+
+    /** The view of the tests on the states of all releases. */
+    interface Ledger {
+        List<String> lines();
+    }
+
+    interface Announced {
+        int order();
+    }
+
+    static final class First {
+        enum Speed {
+            SLOW
+        }
+
+        record Order(int order, Speed speed, Instant at, long code) implements Announced {}
+
+        static final class Shop implements Ledger {
+            final List<Order> orders = new ArrayList<>();
+
+            @Override
+            public List<String> lines() {
+                return orders.stream()
+                        .map(each -> each.order + " " + each.at + " " + each.code + " null")
+                        .toList();
+            }
+        }
+
+        record Place(int order, Speed speed) implements Command<Shop, Integer> {
+            @Override
+            public Integer applyTo(Shop shop, CommandContext context) {
+                Order placed =
+                        new Order(order, speed, context.now(), context.random().nextLong());
+                shop.orders.add(placed);
+                context.emit(placed);
+                return position(order, shop.orders);
+            }
+        }
+
+        record Clear() implements Command<Shop, Boolean> {
+            @Override
+            public Boolean applyTo(Shop shop, CommandContext context) {
+                return shop.orders.removeIf(any -> true);
+            }
+        }
+
+        private First() {}
+    }
+
+    /** Renames a class and a field. Adds a command, an event, an enum value, and a field to each class. */
+    static final class Second {
+        enum Speed {
+            FAST,
+            SLOW
+        }
+
+        record Order(
+                int order,
+                Speed speed,
+                @StoredName("at") Instant time,
+                long code,
+                @Nullable String note) implements Announced {}
+
+        record Counted(int order) implements Announced {}
+
+        static final class Shop implements Ledger {
+            final List<Order> orders = new ArrayList<>();
+            final List<Order> recent = new ArrayList<>();
+
+            @Override
+            public List<String> lines() {
+                return orders.stream()
+                        .map(each -> each.order + " " + each.time + " " + each.code + " " + each.note)
+                        .toList();
+            }
+        }
+
+        @StoredName("Place")
+        record Buy(int order, Speed speed, @Nullable String note) implements Command<Shop, Integer> {
+            @Override
+            public Integer applyTo(Shop shop, CommandContext context) {
+                Order placed =
+                        new Order(order, speed, context.now(), context.random().nextLong(), note);
+                shop.orders.add(placed);
+                shop.recent.add(placed);
+                context.emit(placed);
+                context.emit(new Counted(order));
+                return position(order, shop.orders);
+            }
+        }
+
+        record Gift(int order) implements Command<Shop, Integer> {
+            @Override
+            public Integer applyTo(Shop shop, CommandContext context) {
+                return new Buy(order, Speed.SLOW, null).applyTo(shop, context);
+            }
+        }
+
+        private Second() {}
+    }
+
+    /** Each tenth order fails after its changes. */
+    private static int position(int order, List<?> orders) {
+        if (order % 10 == 0) {
+            throw new IllegalStateException("late " + order);
+        }
+        return orders.size() - 1;
+    }
+
+    static Replicated.Builder<First.Shop> first() {
+        return Replicated.builder(First.Shop::new)
+                .commands(First.Place.class)
+                .onEvent(First.Order.class, (id, event) -> {});
+    }
+
+    static Replicated.Builder<First.Shop> branch() {
+        return first().commands(First.Clear.class);
+    }
+
+    static Replicated.Builder<Second.Shop> second() {
+        return Replicated.builder(Second.Shop::new)
+                .commands(Second.Buy.class, Second.Gift.class)
+                .onEvent(Second.Order.class, (id, event) -> {})
+                .onEvent(Second.Counted.class, (id, event) -> {});
+    }
+}
