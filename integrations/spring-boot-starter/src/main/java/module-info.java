@@ -3,6 +3,7 @@ module io.jangada.spring {
     requires transitive io.jangada;
     requires static io.jangada.coordination;
     requires io.jangada.micrometer;
+    requires static io.jangada.objects;
     requires static net.javacrumbs.shedlock.core;
     requires static org.jspecify;
     requires org.slf4j;

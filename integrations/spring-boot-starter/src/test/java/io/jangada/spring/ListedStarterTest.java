@@ -6,13 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.coordination.Coordination;
+import io.jangada.objects.Command;
+import io.jangada.objects.CommandContext;
+import io.jangada.objects.Replicated;
 import io.jangada.ports.FreePorts;
 import java.nio.file.Path;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -20,6 +25,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 
 /** Starts real applications with the properties {@code jangada-group.*}. */
 @Timeout(180)
@@ -146,6 +152,42 @@ class ListedStarterTest {
             RaftNode<?> node = running.getBean(RaftNode.class);
             node.propose(new byte[1]);
             await(running, health -> probes.getLivenessState() == LivenessState.BROKEN);
+        }
+    }
+
+    @EnableAutoConfiguration
+    static final class Tally {
+        static final class Total {
+            long value;
+        }
+
+        record Increase() implements Command<Total, Long> {
+            @Override
+            public Long applyTo(Total total, CommandContext context) {
+                return ++total.value;
+            }
+        }
+
+        @Bean
+        Replicated.Builder<Total> total() {
+            return Replicated.builder(Total::new).commands(Increase.class);
+        }
+
+        @Bean
+        LongSupplier next(Replicated<Total> replicated) {
+            return () -> replicated.execute(new Increase()).join();
+        }
+    }
+
+    @Test
+    void aBuilderBecomesAnObjectThatClosesWithASnapshot() {
+        for (long run = 1; run <= 2; run++) {
+            try (var running = application(Tally.class, first, first).run("--jangada-coordination.enabled=false")) {
+                assertThat(running.getBean(LongSupplier.class).getAsLong()).isEqualTo(run);
+                assertThat(running.getBean(RaftNode.class).newestSnapshot().isPresent())
+                        .isEqualTo(run == 2);
+                assertThat(running.containsBean("jangadaHealthIndicator")).isTrue();
+            }
         }
     }
 }

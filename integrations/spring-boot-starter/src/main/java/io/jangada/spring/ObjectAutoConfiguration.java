@@ -1,0 +1,46 @@
+package io.jangada.spring;
+
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.objects.Replicated;
+import java.io.IOException;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+
+/** Starts a {@link Replicated} object for the builder bean of an application, and makes its node a bean. */
+@AutoConfiguration(before = JangadaAutoConfiguration.class)
+@ConditionalOnClass(Replicated.class)
+@ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
+final class ObjectAutoConfiguration {
+    @Bean
+    @ConditionalOnBean(Replicated.Builder.class)
+    @ConditionalOnMissingBean(Replicated.class)
+    <S> Replicated<S> jangadaObject(
+            Replicated.Builder<S> builder,
+            JangadaProperties properties,
+            GroupProperties listed,
+            ObjectProvider<JangadaCustomizer> customizers,
+            BeanFactory beans)
+            throws IOException {
+        return builder.node(node -> {
+                    new BuilderSettings(properties, listed, beans).applyTo(node);
+                    customizers.orderedStream().forEach(customizer -> customizer.customize(node));
+                })
+                .start();
+    }
+
+    /** The object closes its node, after a snapshot. */
+    @Bean(destroyMethod = "")
+    @ConditionalOnSingleCandidate(Replicated.class)
+    @ConditionalOnMissingBean({RaftNode.class, StateMachine.class})
+    RaftNode<?> jangadaObjectNode(Replicated<?> object) {
+        return object.node();
+    }
+}
