@@ -45,6 +45,7 @@ record RouteRun(int heapMebibytes, int warmUpSeconds, int seconds, boolean follo
         }
         if (remote) {
             rows.addAll(measureSessions(parent));
+            rows.addAll(measureObject(parent));
         }
         return table(rows);
     }
@@ -57,6 +58,18 @@ record RouteRun(int heapMebibytes, int warmUpSeconds, int seconds, boolean follo
             try (RemoteClient<Boolean> client = ServingNode.connect(cluster.askAll("address"))) {
                 rows.addAll(measure("remote client", cluster, load -> load.run(client::propose)));
             }
+            cluster.requireEqualNodes();
+            return rows;
+        } finally {
+            BenchFolder.end(folder);
+        }
+    }
+
+    private List<Row> measureObject(Path parent) throws IOException, InterruptedException {
+        Path folder = BenchFolder.begin(parent);
+        List<String> command = Library.JANGADA.command(ObjectNode.class.getName(), heapMebibytes);
+        try (Cluster cluster = Cluster.start(command, Cluster.NODES, folder)) {
+            List<Row> rows = measure("object on the leader", cluster, cluster::run);
             cluster.requireEqualNodes();
             return rows;
         } finally {
