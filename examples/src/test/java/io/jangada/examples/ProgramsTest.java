@@ -19,6 +19,19 @@ final class ProgramsTest {
     }
 
     @Test
+    void bank() throws Exception {
+        try (ExampleGroup group = new ExampleGroup(Bank.class, folder)) {
+            for (int id = 1; id <= 3; id++) {
+                assertThat(group.type(id, "ana 500")).isEqualTo(Integer.toString(500 * id));
+            }
+            group.kill(3);
+            assertThat(group.type(1, "bo 7")).isEqualTo("7");
+            group.restart(3);
+            assertThat(group.type(3, "ana 1")).isEqualTo("1501");
+        }
+    }
+
+    @Test
     void counter() throws Exception {
         try (ExampleGroup group = new ExampleGroup(Counter.class, folder)) {
             assertThat(group.type(1, "5")).isEqualTo("5");

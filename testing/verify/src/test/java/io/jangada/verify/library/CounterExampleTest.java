@@ -37,7 +37,7 @@ final class CounterExampleTest {
 
     @Test
     void theReadmeShowsTheSource() {
-        String text = SourceTree.read(CounterProgram.source());
+        String text = SourceTree.read(CounterProgram.source().resolveSibling("Bank.java"));
         assertThat(text.lines()).hasSizeLessThanOrEqualTo(MAX_LINES);
         assertThat(SourceTree.read(SourceTree.root().resolve("README.md"))).contains("```java\n" + text + "```\n");
     }

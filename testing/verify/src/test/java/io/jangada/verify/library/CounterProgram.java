@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.tools.ToolProvider;
 
-/** Compiles the example in the README as users do, with only the library on the path. */
+/** Compiles the smallest state machine as users do, with only the library on the path. */
 final class CounterProgram {
     static final String NAME = "io.jangada.examples.Counter";
 

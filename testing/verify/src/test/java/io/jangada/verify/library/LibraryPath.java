@@ -35,4 +35,14 @@ final class LibraryPath {
     private static boolean isOurs(Path entry) {
         return entry.startsWith(SourceTree.root().resolve("library")) && !entry.endsWith("test-classes");
     }
+
+    /** Returns the path of a program that depends on {@code jangada-objects}. */
+    static String withObjects() {
+        return ServerCommand.classPath().stream()
+                .filter(entry -> entry.startsWith(SourceTree.root().resolve("integrations/objects"))
+                        || entry.startsWith(SourceTree.root().resolve("integrations/remote"))
+                        || entry.getFileName().toString().matches("(jackson-(core|databind|annotations)|objenesis)-.*"))
+                .map(entry -> File.pathSeparator + entry)
+                .collect(Collectors.joining("", asText(), ""));
+    }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/library/tutorial.md: takes the files from the page, and compiles the project after each step. */
 final class TutorialTest {
-    private static final Pattern EDIT = Pattern.compile("(?s)(Create|Add to) `(\\S+)`:\n\n```java\n(.*?)```");
+    private static final Pattern EDIT = Pattern.compile("(?s)Create `(\\S+)`:\n\n```java\n(.*?)```");
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     private final String page = SourceTree.read(SourceTree.root().resolve("docs/library/tutorial.md"));
@@ -40,15 +40,21 @@ final class TutorialTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aSnapshotFromTheClassPathIsRestoredOnTheModulePath() throws IOException {
         follow();
-        String path = folder.resolve("classes") + File.pathSeparator + LibraryPath.asText();
+        String path = folder.resolve("classes") + File.pathSeparator + LibraryPath.withObjects();
         String address = "127.0.0.1:" + FreePorts.take(1).get(0);
-        assertThat(answers("color=red\nsnapshot\nsize=9\n", "-cp", path, "demo.Main", address, address))
-                .containsExactly("-> stored", "-> taken", "-> stored");
-        assertThat(answers("color\nsize\nshape\n", "-p", path, "-m", "demo/demo.Main", address, address))
-                .containsExactly("-> red", "-> 9", "-> missing");
+        assertThat(answers(
+                        "deposit ana 500\nwithdraw ana 900\nwithdraw ana 200\n",
+                        "-cp",
+                        path,
+                        "demo.Main",
+                        address,
+                        address))
+                .containsExactly("-> 500", "-> ana has only 500 cents", "-> 300");
+        assertThat(answers("balance ana\nbalance bo\n", "-p", path, "-m", "demo/demo.Main", address, address))
+                .containsExactly("-> 300", "-> 0");
     }
 
     /** Returns the number of steps. */
@@ -56,15 +62,10 @@ final class TutorialTest {
         Set<Path> main = new LinkedHashSet<>();
         List<MatchResult> edits = EDIT.matcher(page).results().toList();
         for (MatchResult edit : edits) {
-            Path file = folder.resolve(edit.group(2));
-            String code = edit.group(3);
-            if (edit.group(1).equals("Add to")) {
-                String previous = Files.readString(file);
-                code = previous.substring(0, previous.lastIndexOf('}')) + code + "}\n";
-            }
+            Path file = folder.resolve(edit.group(1));
             Files.createDirectories(file.getParent());
-            Files.writeString(file, code);
-            if (edit.group(2).startsWith("src/test")) {
+            Files.writeString(file, edit.group(2));
+            if (edit.group(1).startsWith("src/test")) {
                 String path = Stream.concat(Stream.of(folder.resolve("classes")), ServerCommand.classPath().stream())
                         .map(Path::toString)
                         .collect(Collectors.joining(File.pathSeparator));
@@ -72,7 +73,7 @@ final class TutorialTest {
             } else {
                 main.add(file);
                 String option = file.endsWith("module-info.java") ? "-p" : "-cp";
-                CounterProgram.compile(folder, List.of(option, LibraryPath.asText()), List.copyOf(main));
+                CounterProgram.compile(folder, List.of(option, LibraryPath.withObjects()), List.copyOf(main));
             }
         }
         return edits.size();
