@@ -1,5 +1,7 @@
 package io.jangada.objects;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.Leadership;
 import io.jangada.api.Observation;
 import io.jangada.objects.json.JsonIn;
@@ -103,7 +105,10 @@ final class EventDelivery {
     private boolean call(long id, byte[] event) {
         caller = Thread.currentThread();
         try {
-            listener.onEvent(id, JsonIn.read(member.machine.model.events, event, 0, JsonOut.Mode.RESULT, JsonOut.ALL));
+            listener.onEvent(
+                    id,
+                    requireNonNull(
+                            JsonIn.read(member.machine.model.events, event, 0, JsonOut.Mode.RESULT, JsonOut.ALL)));
             failures = 0;
             return true;
         } catch (Throwable e) {

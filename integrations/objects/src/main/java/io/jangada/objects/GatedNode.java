@@ -65,7 +65,7 @@ final class GatedNode extends ForwardingNode<SessionReply<byte[]>> implements Co
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         needsNewSchema(failure)
                                 ? new CommandRejectedException(
-                                        ObjectReplies.causeOf(failure).getCause() + ": " + gate.obstacle(), null)
+                                        ObjectReplies.causeOf(failure).getMessage() + ": " + gate.obstacle(), null)
                                 : failure));
     }
 

@@ -73,7 +73,7 @@ final class ObjectModel<S> {
     }
 
     S read(byte[] bytes) {
-        return JsonIn.read(state, bytes, 0, JsonOut.Mode.STATE, JsonOut.ALL);
+        return (S) requireNonNull(JsonIn.read(state, bytes, 0, JsonOut.Mode.STATE, JsonOut.ALL));
     }
 
     /** Returns a test for the enabled lines, which are a part of this schema. */

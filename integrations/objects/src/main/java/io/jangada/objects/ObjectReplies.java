@@ -58,7 +58,7 @@ final class ObjectReplies {
                         + message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)));
     }
 
-    static <R extends @Nullable Object> R decode(ValueShape shape, byte[] reply) {
+    static @Nullable Object decode(ValueShape shape, byte[] reply) {
         if (RequestCodec.kindOf(reply) != RESULT) {
             throw exceptionOf(reply);
         }

@@ -1,5 +1,7 @@
 package io.jangada.objects;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.objects.json.ChoiceShape;
 import io.jangada.objects.json.JsonIn;
@@ -86,7 +88,7 @@ final class RequestCodec {
         try {
             ValueShape result = resultOf(request);
             return ObjectReplies.passOn(
-                    sender.apply(encode(request)), reply -> ObjectReplies.decode(result, reply), callbacks);
+                    sender.apply(encode(request)), reply -> (R) ObjectReplies.decode(result, reply), callbacks);
         } catch (UnstorableException e) {
             return CompletableFuture.failedFuture(new CommandRejectedException(e.getMessage(), e));
         }
@@ -97,7 +99,7 @@ final class RequestCodec {
             throw new UnstorableException("The bytes are no " + contract.getSimpleName()
                     + " in format 1. Send it with Replicated or ReplicatedClient, and upgrade the members first");
         }
-        return JsonIn.read(accepted, request, HEADER_BYTES, JsonOut.Mode.COMMAND, schema);
+        return requireNonNull(JsonIn.read(accepted, request, HEADER_BYTES, JsonOut.Mode.COMMAND, schema));
     }
 
     /** Returns the kind of a request, or 0 if it has another format. */

@@ -23,10 +23,10 @@ final class Releases {
             SLOW
         }
 
-        record Order(int order, Speed speed, Instant at, long code) implements Announced {}
+        record Order(int order, First.Speed speed, Instant at, long code) implements Announced {}
 
         static final class Shop implements Ledger {
-            final List<Order> orders = new ArrayList<>();
+            final List<First.Order> orders = new ArrayList<>();
 
             @Override
             public List<String> lines() {
@@ -36,20 +36,20 @@ final class Releases {
             }
         }
 
-        record Place(int order, Speed speed) implements Command<Shop, Integer> {
+        record Place(int order, First.Speed speed) implements Command<First.Shop, Integer> {
             @Override
-            public Integer applyTo(Shop shop, CommandContext context) {
-                Order placed =
-                        new Order(order, speed, context.now(), context.random().nextLong());
+            public Integer applyTo(First.Shop shop, CommandContext context) {
+                First.Order placed = new First.Order(
+                        order, speed, context.now(), context.random().nextLong());
                 shop.orders.add(placed);
                 context.emit(placed);
                 return position(order, shop.orders);
             }
         }
 
-        record Clear() implements Command<Shop, Boolean> {
+        record Clear() implements Command<First.Shop, Boolean> {
             @Override
-            public Boolean applyTo(Shop shop, CommandContext context) {
+            public Boolean applyTo(First.Shop shop, CommandContext context) {
                 return shop.orders.removeIf(any -> true);
             }
         }
@@ -66,7 +66,7 @@ final class Releases {
 
         record Order(
                 int order,
-                Speed speed,
+                Second.Speed speed,
                 @StoredName("at") Instant time,
                 long code,
                 @Nullable String note) implements Announced {}
@@ -74,8 +74,8 @@ final class Releases {
         record Counted(int order) implements Announced {}
 
         static final class Shop implements Ledger {
-            final List<Order> orders = new ArrayList<>();
-            final List<Order> recent = new ArrayList<>();
+            final List<Second.Order> orders = new ArrayList<>();
+            final List<Second.Order> recent = new ArrayList<>();
 
             @Override
             public List<String> lines() {
@@ -86,11 +86,11 @@ final class Releases {
         }
 
         @StoredName("Place")
-        record Buy(int order, Speed speed, @Nullable String note) implements Command<Shop, Integer> {
+        record Buy(int order, Second.Speed speed, @Nullable String note) implements Command<Second.Shop, Integer> {
             @Override
-            public Integer applyTo(Shop shop, CommandContext context) {
-                Order placed =
-                        new Order(order, speed, context.now(), context.random().nextLong(), note);
+            public Integer applyTo(Second.Shop shop, CommandContext context) {
+                Second.Order placed = new Second.Order(
+                        order, speed, context.now(), context.random().nextLong(), note);
                 shop.orders.add(placed);
                 shop.recent.add(placed);
                 context.emit(placed);
@@ -99,10 +99,10 @@ final class Releases {
             }
         }
 
-        record Gift(int order) implements Command<Shop, Integer> {
+        record Gift(int order) implements Command<Second.Shop, Integer> {
             @Override
-            public Integer applyTo(Shop shop, CommandContext context) {
-                return new Buy(order, Speed.SLOW, null).applyTo(shop, context);
+            public Integer applyTo(Second.Shop shop, CommandContext context) {
+                return new Buy(order, Second.Speed.SLOW, null).applyTo(shop, context);
             }
         }
 

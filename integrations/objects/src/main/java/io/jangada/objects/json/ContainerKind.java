@@ -22,7 +22,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -141,9 +140,7 @@ enum ContainerKind {
             case MAP -> filled(new LinkedHashMap<>(), items);
             case TREE_SET -> new TreeSet<>(items);
             case TREE_MAP -> filled(new TreeMap<>(), items);
-            case DEQUE -> new ArrayDeque<>(items);
-            case LINKED_LIST -> items.stream().collect(Collectors.toCollection(LinkedList::new));
-            case HEAP -> new PriorityQueue<>(items);
+            case DEQUE, LINKED_LIST, HEAP -> queueOf(items);
             case ENUM_SET, ENUM_MAP -> ofEnum(items, keyType);
             case FIXED_LIST -> Arrays.asList(items.toArray());
             case OPTIONAL -> items.stream().findFirst();
@@ -157,6 +154,14 @@ enum ContainerKind {
             case SMALL_MAP ->
                 items.isEmpty() ? Collections.emptyMap() : Collections.singletonMap(items.get(0), items.get(1));
         };
+    }
+
+    private Object queueOf(List<?> items) {
+        try {
+            return type.getConstructor(Collection.class).newInstance(items);
+        } catch (ReflectiveOperationException e) {
+            throw new UnstorableException("its elements do not fit a " + type.getName(), e);
+        }
     }
 
     private <E extends Enum<E>> Object ofEnum(List<?> items, Class<?> declared) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -27,12 +26,12 @@ public final class JsonIn {
     }
 
     /** Returns the value in the bytes from this offset. */
-    public static <T extends @Nullable Object> T read(
+    public static @Nullable Object read(
             ValueShape shape, byte[] bytes, int offset, JsonOut.Mode mode, Predicate<String> schema) {
         return read(shape, bytes, offset, mode, schema, List.of());
     }
 
-    static <T extends @Nullable Object> T read(
+    static @Nullable Object read(
             ValueShape shape,
             byte[] bytes,
             int offset,
@@ -43,9 +42,9 @@ public final class JsonIn {
             JsonIn in = new JsonIn(json, mode, schema, runtimeShapes);
             in.require(
                     json.nextToken() != null && (mode == JsonOut.Mode.RESULT || !json.hasToken(JsonToken.VALUE_NULL)));
-            List<T> value = (List<T>) Collections.singletonList(in.read(shape));
+            Object value = in.read(shape);
             in.require(json.nextToken() == null);
-            return value.get(0);
+            return value;
         } catch (UnstorableException e) {
             throw e.in(shape.rootPath());
         } catch (IOException e) {

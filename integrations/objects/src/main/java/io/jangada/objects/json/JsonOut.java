@@ -64,12 +64,13 @@ public final class JsonOut {
     }
 
     /** Returns a deep copy. */
-    public static <T extends @Nullable Object> T copy(ValueShape anything, T value) {
+    public static <T> @Nullable T copy(ValueShape anything, @Nullable T value) {
         if (value == null || ScalarShape.of(value.getClass()) != null) {
             return value;
         }
         JsonOut out = new JsonOut(Mode.RESULT, ALL, MAX_MESSAGE_BYTES);
-        return JsonIn.read(anything, out.whole(anything, value, anything.name), 0, Mode.RESULT, ALL, out.runtimeShapes);
+        return (T) JsonIn.read(
+                anything, out.whole(anything, value, anything.name), 0, Mode.RESULT, ALL, out.runtimeShapes);
     }
 
     static void probe(ValueShape shape, Object value) {

@@ -103,7 +103,7 @@ final class ScalarShape extends ValueShape {
     @Override
     Object read(JsonIn in) throws IOException {
         in.require(
-                type == Boolean.class || type == boolean.class
+                boxed == Boolean.class
                         ? in.json.currentToken().isBoolean()
                         : in.json.currentToken().isScalarValue());
         return parser.apply(limited(in.json.getText()));

@@ -43,10 +43,4 @@ public final class UnstorableException extends IllegalArgumentException {
     public String getMessage() {
         return (path.isEmpty() ? "" : path + ": ") + super.getMessage();
     }
-
-    /** Omits the name of this class, which users cannot see. */
-    @Override
-    public String toString() {
-        return getMessage();
-    }
 }

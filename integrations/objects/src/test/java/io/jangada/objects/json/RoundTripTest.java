@@ -1,5 +1,6 @@
 package io.jangada.objects.json;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -205,7 +206,7 @@ final class RoundTripTest {
         for (int seed = 0; seed < Seeds.count(2_000); seed++) {
             Part original = tree(seed);
             byte[] bytes = write(original, JsonOut.Mode.STATE);
-            Part restored = JsonIn.read(shape, bytes, 0, JsonOut.Mode.STATE, JsonOut.ALL);
+            Part restored = (Part) requireNonNull(JsonIn.read(shape, bytes, 0, JsonOut.Mode.STATE, JsonOut.ALL));
             assertThat(write(tree(seed), JsonOut.Mode.STATE))
                     .as("seed %d", seed)
                     .isEqualTo(bytes);
@@ -220,8 +221,8 @@ final class RoundTripTest {
     void aCommandArrivesEqualOrIsRefusedForASharedObject() {
         for (int seed = 0; seed < Seeds.count(2_000); seed++) {
             try {
-                Part sent = JsonIn.read(
-                        shape, write(tree(seed), JsonOut.Mode.COMMAND), 0, JsonOut.Mode.COMMAND, JsonOut.ALL);
+                Part sent = (Part) requireNonNull(JsonIn.read(
+                        shape, write(tree(seed), JsonOut.Mode.COMMAND), 0, JsonOut.Mode.COMMAND, JsonOut.ALL));
                 assertThat(sent).as("seed %d", seed).hasToString(tree(seed).toString());
             } catch (UnstorableException e) {
                 assertThat(e).as("seed %d", seed).hasMessageContaining("the same mutable object");
@@ -234,7 +235,8 @@ final class RoundTripTest {
         ValueShape anything = Shapes.anything();
         for (int seed = 0; seed < Seeds.count(1_000); seed++) {
             Part original = tree(seed);
-            assertThat(behaviour(JsonOut.copy(anything, original))).isNotEmpty();
+            assertThat(behaviour(requireNonNull(JsonOut.copy(anything, original))))
+                    .isNotEmpty();
             assertThat(write(original, JsonOut.Mode.STATE))
                     .as("seed %d", seed)
                     .isEqualTo(write(tree(seed), JsonOut.Mode.STATE));
@@ -249,8 +251,8 @@ final class RoundTripTest {
             bytes[random.nextInt(bytes.length)] = bytes[random.nextInt(bytes.length)];
             Part read;
             try {
-                read = JsonIn.read(
-                        shape, Arrays.copyOf(bytes, bytes.length - seed % 2), 0, JsonOut.Mode.COMMAND, JsonOut.ALL);
+                read = (Part) requireNonNull(JsonIn.read(
+                        shape, Arrays.copyOf(bytes, bytes.length - seed % 2), 0, JsonOut.Mode.COMMAND, JsonOut.ALL));
             } catch (UnstorableException e) {
                 continue;
             }
