@@ -58,7 +58,7 @@ final class LockCommand extends OwnerCommand {
                     "ETCD_LOCK_REV", Long.toString(held.getHeader().getRevision()));
             OwnerProcess process = OwnerProcess.start(command, environment, lock);
             if (!lock.outlives(process.onExit())) {
-                process.stop();
+                process.abort();
                 throw lost(name, " The command was stopped.");
             }
             return process.exitCode();

@@ -12,6 +12,7 @@ public final class OwnerProcess {
     private static final long POLL_NANOS = 50_000_000;
 
     private final Process process;
+    private volatile boolean aborted;
 
     private OwnerProcess(Process process) {
         this.process = process;
@@ -45,15 +46,32 @@ public final class OwnerProcess {
         return process.exitValue();
     }
 
-    /** Sends SIGTERM to the process and its descendants, because a shell passes no signal on. Waits for their end. */
-    public synchronized void stop() {
+    /** Like {@link #stop}, but signals the descendants at once, because the lock is lost. */
+    public void abort() {
+        aborted = true;
+        stop();
+    }
+
+    /**
+     * Sends SIGTERM to the process, which may handle it and finish its work. Then signals the remaining descendants,
+     * because a shell passes no signal on. Waits for the end of all.
+     */
+    synchronized void stop() {
         List<ProcessHandle> running = withDescendants(List.of(process.toHandle()));
-        running.forEach(ProcessHandle::destroy);
+        process.destroy();
+        while (!aborted && process.isAlive()) {
+            running = afterPause(running);
+        }
+        running.stream().filter(each -> each.pid() != process.pid()).forEach(ProcessHandle::destroy);
         while (!running.isEmpty()) {
-            LockSupport.parkNanos(this, POLL_NANOS);
-            running = withDescendants(running);
+            running = afterPause(running);
         }
         var unused = process.onExit().join();
+    }
+
+    private List<ProcessHandle> afterPause(List<ProcessHandle> running) {
+        LockSupport.parkNanos(this, POLL_NANOS);
+        return withDescendants(running);
     }
 
     /** Parents come first, so that a script does not react to the end of a program by starting the next one. */

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs({OS.LINUX, OS.MAC})
 @Timeout(120)
@@ -22,13 +24,7 @@ class OwnerProcessTest {
                 : > started
                 while [ -f job ]; do sleep 0.1; done
                 """);
-        OwnerProcess script = OwnerProcess.start(
-                List.of("sh", "-c", "cd \"$FOLDER\"; sh job > output 2>&1; : > continued"),
-                Map.of("FOLDER", folder.toString()),
-                new Ownership(List.of(), 1, notice -> {}));
-        while (!Files.exists(folder.resolve("started"))) {
-            Thread.sleep(10);
-        }
+        OwnerProcess script = start(folder, "");
 
         new Thread(script::stop).start();
         script.onExit().get();
@@ -36,5 +32,42 @@ class OwnerProcessTest {
         assertThat(script.exitCode()).isNotZero();
         assertThat(folder.resolve("stopped")).exists();
         assertThat(folder.resolve("continued")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScriptThatHandlesTheSignalFinishesItsStepUnlessTheLockIsLost(boolean lost, @TempDir Path folder)
+            throws Exception {
+        Files.writeString(folder.resolve("job"), """
+                : > started
+                while [ ! -f proceed ] && [ -f job ]; do sleep 0.1; done
+                : > finished
+                """);
+        OwnerProcess script = start(folder, "trap exit TERM;");
+
+        Thread signal = new Thread(script::stop);
+        signal.start();
+        while (signal.isAlive() && signal.getState() != Thread.State.TIMED_WAITING) {
+            Thread.sleep(10);
+        }
+        if (lost) {
+            script.abort();
+        }
+        Files.createFile(folder.resolve("proceed"));
+        signal.join();
+
+        assertThat(Files.exists(folder.resolve("finished"))).isEqualTo(!lost);
+        assertThat(folder.resolve("continued")).doesNotExist();
+    }
+
+    private static OwnerProcess start(Path folder, String trap) throws InterruptedException {
+        OwnerProcess script = OwnerProcess.start(
+                List.of("sh", "-c", trap + "cd \"$FOLDER\"; sh job > output 2>&1; : > continued"),
+                Map.of("FOLDER", folder.toString()),
+                new Ownership(List.of(), 1, notice -> {}));
+        while (!Files.exists(folder.resolve("started"))) {
+            Thread.sleep(10);
+        }
+        return script;
     }
 }
