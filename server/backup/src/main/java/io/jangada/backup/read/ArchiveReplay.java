@@ -109,7 +109,7 @@ public final class ArchiveReplay implements AutoCloseable {
         if (period != null && period.kind() == ArchiveObject.Kind.CHANGES) {
             apply(List.of(period), goal, Observer.NONE);
         }
-        new ForkCheck(archive, report).warn(timeline);
+        new ForkCheck(archive).warn(timeline, report);
     }
 
     private boolean tryLoad(ArchiveObject full, boolean hasAlternative, ArchiveSpan span) throws IOException {

@@ -97,7 +97,13 @@ public final class BackupArchive implements AutoCloseable {
      * @param cluster the id of the cluster to prefer; 0 for none
      * @throws ArchiveException if the choice is not clear; the message shows the choices
      */
-    public ArchiveTimeline timelineOf(RestoreGoal goal, long cluster) throws ArchiveException {
+    public ArchiveTimeline timelineOf(RestoreGoal goal, long cluster) throws IOException {
+        ArchiveTimeline timeline = choose(goal, cluster);
+        new ForkCheck(this).requireOneBranch(timeline, goal);
+        return timeline;
+    }
+
+    private ArchiveTimeline choose(RestoreGoal goal, long cluster) throws ArchiveException {
         List<ArchiveTimeline> possible = where(
                 where(timelines, timeline -> timeline.mayHave(goal, cluster)),
                 timeline -> timeline.name().cluster() == cluster);

@@ -6,34 +6,61 @@ import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.StoreUnreachableException;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a fork inside a timeline. Two members that write at once leave overlapping segments with the same changes. An
  * old disk image that has not seen the last uploads of its cluster leaves some with different changes.
  */
-record ForkCheck(BackupArchive archive, ReplayReport report) {
+record ForkCheck(BackupArchive archive) {
+    /** Two overlapping segments with different changes. The first one does not start after the other. */
+    private record ForkedSegments(ArchiveObject first, ArchiveObject other) {
+        String describe() {
+            return "the timeline " + first.timeline() + " has forked, because a cluster has started from old disk"
+                    + " images. One branch has " + first.to() + ", and the other " + other.to();
+        }
+    }
+
     /** Warns of the first fork in each timeline of this cluster, and in each one that this timeline continues. */
-    void warn(ArchiveTimeline timeline) throws IOException {
+    void warn(ArchiveTimeline timeline, ReplayReport report) throws IOException {
         ArchiveTimeline listed = archive.named(timeline.name().toString());
         for (ArchiveTimeline each : archive.timelines()) {
-            if (each.name().cluster() == listed.name().cluster() || archive.includes(listed, each)) {
-                compare(each.allSegments());
+            boolean related = each.name().cluster() == listed.name().cluster() || archive.includes(listed, each);
+            ForkedSegments fork = related ? firstFork(each) : null;
+            if (fork != null) {
+                report.warn(fork.describe() + ". A restore omits changes, so check the keys and users that have"
+                        + " changed since " + fork.first().from());
             }
         }
     }
 
-    private void compare(List<ArchiveObject> segments) throws IOException {
+    /**
+     * Rejects a moment whose chain has started after a fork. The id of a start covers only a sample of the keys, so one
+     * branch can have continued the full backup of the other.
+     */
+    void requireOneBranch(ArchiveTimeline timeline, RestoreGoal goal) throws IOException {
+        List<ArchiveSpan> spans = timeline.has(goal) ? List.of(timeline.spanOf(goal)) : timeline.spans();
+        long chain =
+                spans.isEmpty() ? 0 : spans.get(spans.size() - 1).fulls().get(0).chain();
+        for (ArchiveTimeline each : archive.timelines()) {
+            ForkedSegments fork = each.name().cluster() == timeline.name().cluster() ? firstFork(each) : null;
+            if (fork != null && fork.first().from().index() < chain) {
+                throw new ArchiveException(fork.describe() + ". A restore of " + goal + " can mix both branches."
+                        + " Restore a moment up to " + fork.first().from() + ", or accept the risk with --timeline "
+                        + timeline.name());
+            }
+        }
+    }
+
+    private @Nullable ForkedSegments firstFork(ArchiveTimeline timeline) throws IOException {
         ArchiveObject furthest = null;
-        for (ArchiveObject segment : segments) {
+        for (ArchiveObject segment : timeline.allSegments()) {
             if (furthest != null && differ(furthest, segment)) {
-                report.warn("the timeline " + segment.timeline() + " has forked, because a cluster has started from"
-                        + " old disk images. One branch has " + furthest.to() + ", and the other " + segment.to()
-                        + ". A restore omits one of them, so check the keys that have changed since "
-                        + furthest.from());
-                return;
+                return new ForkedSegments(furthest, segment);
             }
             furthest = furthest == null || segment.to().index() > furthest.to().index() ? segment : furthest;
         }
+        return null;
     }
 
     private boolean differ(ArchiveObject one, ArchiveObject other) throws IOException {

@@ -71,7 +71,7 @@ final class ArchiveRig implements AutoCloseable {
     Duration fullInterval = Duration.ofDays(1);
     Duration retention = Duration.ZERO;
     long bufferBytes = 1 << 30;
-    long identity = 1;
+    volatile long identity = 1;
 
     private final Path folder;
     private final List<byte[]> log = new ArrayList<>();

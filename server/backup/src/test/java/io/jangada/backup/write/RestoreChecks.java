@@ -209,7 +209,7 @@ final class RestoreChecks implements ReplayReport {
     }
 
     private void requireRetention(BackupArchive archive, Step last, long startMillis, @Nullable ArchiveTimeline named)
-            throws ArchiveException {
+            throws IOException {
         long oldest = world.retention.isZero() ? 0 : world.epochMillis() - world.retention.toMillis();
         oldest = Math.max(oldest, startMillis);
         // After these faults, a member that has applied a change late can write it. Only its revision selects it then.

@@ -8,6 +8,7 @@ import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.write.ArchiveRig.RigMember;
+import io.jangada.kv.model.AuthRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,6 +115,54 @@ final class TimelinesTest extends WithRigs {
 
         image.assertComplete(1);
         assertThat(image.warnings).hasSize(2).allMatch(warning -> warning.contains("has forked"));
+        try (BackupArchive archive = image.open()) {
+            assertThat(archive.timelineOf(RestoreGoal.LATEST, 0)).isEqualTo(archive.newest());
+        }
+    }
+
+    /** The branches differ only in a role, so the image accepts the original's start of the next timeline. */
+    @Test
+    void aRestoreThatCanMixTwoBranchesNeedsTheNameOfItsTimeline() throws IOException {
+        ArchiveRig original = rig();
+        original.identity = 0;
+        RigMember old = original.leader();
+        original.commit(new AuthRequest.AddRole("lost"));
+        ArchiveRig.await(() -> requireNonNull(original.timeline().end()).index() == 2, () -> "the role");
+        old.kill();
+        ArchiveRig.awaitEndOfWriters();
+        Path upload = original.archive.resolve(
+                original.timeline().spans().get(0).segments().get(0).path());
+        original.identity = 1;
+        old.start().leads = true;
+        ArchiveRig.await(
+                () -> original.timelines().stream()
+                                .filter(ArchiveTimeline::isComplete)
+                                .count()
+                        == 2,
+                () -> "the next timeline");
+        old.kill();
+        ArchiveRig.awaitEndOfWriters();
+        Path unlisted = Files.move(upload, folder.resolve("unlisted"));
+
+        ArchiveRig image = rig();
+        image.identity = 0;
+        RigMember leader = image.leader();
+        image.commit(new AuthRequest.AddRole("new"));
+        ArchiveRig.await(
+                () -> !image.timelines().get(0).spans().get(0).segments().isEmpty(), () -> "the role");
+        image.identity = 1;
+        ArchiveRig.await(() -> image.timelines().get(1).parents().size() == 2, () -> "the link of the image");
+        image.put("key", "new");
+        leader.awaitArchived();
+        Files.move(unlisted, upload);
+
+        try (BackupArchive archive = image.open()) {
+            ArchiveTimeline mixed = archive.newest();
+            assertThat(image.restore(mixed, RestoreGoal.LATEST)).isNotIn(original.currentHash(), image.currentHash());
+            assertThatThrownBy(() -> archive.timelineOf(RestoreGoal.LATEST, 0))
+                    .hasMessageContainingAll("can mix", "--timeline " + mixed.name());
+            assertThat(archive.timelineOf(RestoreGoal.ofIndex(1), 0)).isNotEqualTo(mixed);
+        }
     }
 
     private static void assertTimelines(ArchiveRig... clusters) throws IOException {
