@@ -30,6 +30,11 @@ final class TestCluster implements AutoCloseable {
 
     /** Starts servers whose connections to each other are encrypted with certificates in a folder. */
     TestCluster(Path folder, int size, @Nullable Path certificates) throws IOException, InterruptedException {
+        this(folder, size, certificates, Map.of());
+    }
+
+    TestCluster(Path folder, int size, @Nullable Path certificates, Map<Setting, String> shared)
+            throws IOException, InterruptedException {
         this.certificates = certificates;
         ports = FreePorts.take(2 * size);
         String members = IntStream.range(0, size)
@@ -38,6 +43,7 @@ final class TestCluster implements AutoCloseable {
         CountDownLatch starting = new CountDownLatch(size);
         for (int i = 0; i < size; i++) {
             Settings settings = new Settings();
+            shared.forEach((setting, value) -> settings.put(setting, value, "test"));
             settings.put(Setting.NAME, "n" + (i + 1), "test");
             settings.put(Setting.DATA_DIR, folder.resolve("server-" + (i + 1)).toString(), "test");
             settings.put(Setting.LISTEN_CLIENT_URLS, "http://" + endpoint(i), "test");

@@ -201,6 +201,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setHeader(headers.at(0))
                     .setId(subject.value())
                     .setMembership(describe(now))
+                    .setStrictAuth(access.isStrict())
                     .build());
         });
     }
