@@ -6,6 +6,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +24,15 @@ final class CheckBudget {
     private final Set<String> passed = new TreeSet<>();
     private long usedBytes;
 
-    /** Returns the bytes of the state if this call is checked, and otherwise null. */
-    byte @Nullable [] before(String call, Supplier<byte[]> state) {
+    /** Returns a copy of the state if this call is checked, and otherwise null. */
+    <T> @Nullable T before(String call, Supplier<byte[]> state, Function<byte[], T> copier) {
         if (!passed.add(call) && usedBytes >= TOTAL_BYTES) {
             return null;
         }
         try {
             byte[] bytes = state.get();
             usedBytes += Math.max(MIN_COST_BYTES, bytes.length);
-            return bytes;
+            return copier.apply(bytes);
         } catch (UnstorableException e) {
             // The state is too large, or an earlier command has spoiled it. The next snapshot reports the latter.
             usedBytes = TOTAL_BYTES;

@@ -17,7 +17,8 @@ public interface CommandContext {
     /**
      * Stores a copy of an event, for the {@link OutboxListener} of its class on the leader.
      *
-     * @throws IllegalArgumentException if the class has no listener, or if the events of this command exceed 16 MiB
+     * @throws IllegalArgumentException if the event has no listener or cannot be stored, or if the events of this
+     *     command exceed 16 MiB
      */
     void emit(Object event);
 }

@@ -2,7 +2,7 @@ package io.jangada.objects;
 
 /**
  * Thrown if a {@link Command} or {@link Query} has thrown an exception, with the message of that exception. The changes
- * before it remain. Also thrown if the result cannot be copied. The cause names the original line.
+ * before it remain. The cause names the original line.
  */
 public final class CommandFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;

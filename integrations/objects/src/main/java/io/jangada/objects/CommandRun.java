@@ -3,6 +3,7 @@ package io.jangada.objects;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.objects.json.ChoiceShape;
+import io.jangada.objects.json.JsonIn;
 import io.jangada.objects.json.JsonOut;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class CommandRun implements CommandContext {
     final List<byte[]> events = new ArrayList<>();
     final long nowMillis;
-    private final long index;
+    final long index;
     private final ChoiceShape eventShape;
     private final Predicate<String> schema;
     private @Nullable Random random;
@@ -51,6 +52,8 @@ final class CommandRun implements CommandContext {
                 throw new IllegalArgumentException(
                         "The events of this command exceed 16 MiB. Emit fewer or smaller ones");
             }
+            // An unreadable event would block all later ones.
+            Object unused = JsonIn.read(eventShape, bytes, 0, JsonOut.Mode.RESULT, JsonOut.ALL);
             freeBytes -= EventBacklog.costOf(bytes);
             events.add(bytes);
         }

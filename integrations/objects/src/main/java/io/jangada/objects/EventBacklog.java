@@ -17,7 +17,7 @@ final class EventBacklog {
     /** Above this size, members hold new commands. */
     private static final long WAITING_BYTES = 8 << 20;
 
-    /** Above this size, even commands that are in the log fail. The room between is for them and for listeners. */
+    /** Above this size, even commands that are in the log fail. Those of listeners have twice as much room. */
     private static final long MAX_BYTES = 64 << 20;
 
     private static final int OVERHEAD_BYTES = 100;
@@ -27,6 +27,9 @@ final class EventBacklog {
     private final AtomicLong bytes = new AtomicLong();
     private long lastId;
 
+    /** Covers all events so far in their order. The order inside one is ignored, because it may have a hash table. */
+    private long checksum;
+
     static int costOf(byte[] event) {
         return event.length + OVERHEAD_BYTES;
     }
@@ -35,6 +38,10 @@ final class EventBacklog {
     void add(byte[] event, long nowMillis) {
         lastId = Math.max(lastId + 1, nowMillis * IDS_PER_MILLI);
         put(lastId, event);
+        checksum *= 31;
+        for (byte each : event) {
+            checksum += (long) each * each * each;
+        }
     }
 
     private void put(long id, byte[] event) {
@@ -65,13 +72,14 @@ final class EventBacklog {
         return bytes() >= WAITING_BYTES;
     }
 
-    boolean rejectsCommands() {
-        return bytes() >= MAX_BYTES;
+    boolean rejectsCommands(boolean ofListener) {
+        return bytes() >= (ofListener ? 2 * MAX_BYTES : MAX_BYTES);
     }
 
-    /** @param withContent false for a digest, because an event may have a hash table, whose order differs */
+    /** @param withContent false for a digest */
     void writeTo(DataOutputStream out, boolean withContent) throws IOException {
         out.writeLong(lastId);
+        out.writeLong(checksum);
         out.writeInt(events.size());
         for (Map.Entry<Long, byte[]> event : events.entrySet()) {
             out.writeLong(event.getKey());
@@ -85,6 +93,7 @@ final class EventBacklog {
         events.clear();
         bytes.set(0);
         lastId = in.readLong();
+        checksum = in.readLong();
         for (int left = in.readInt(); left > 0; left--) {
             put(in.readLong(), ObjectSnapshot.readBlock(in));
         }

@@ -12,8 +12,8 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +29,17 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
     final EventBacklog events = new EventBacklog();
     final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(this, ResultCodec.BYTES);
 
+    /** Completes directly after the start of the node. */
+    final CompletableFuture<Long> lastIndexAtStart = new CompletableFuture<>();
+
     /** Empty in a new group. Each change and each restore stores another object. */
     volatile Set<String> enabled = Set.of();
 
     /** Runs after each batch and restore that leaves events. */
     volatile Runnable onEvents = () -> {};
+
+    /** Requests a snapshot, after an entry that the next release would probably apply in another way. */
+    volatile Runnable snapshotSoon = () -> {};
 
     /** The thread that runs a command or query at the moment, or null. */
     volatile @Nullable Thread caller;
@@ -71,7 +77,7 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
         } else if (RequestCodec.kindOf(request) == RequestCodec.DELIVERED) {
             events.removeUpTo(deliveredId(request));
             return DONE;
-        } else if (events.rejectsCommands()) {
+        } else if (events.rejectsCommands(RequestCodec.kindOf(request) == RequestCodec.LISTENER_COMMAND)) {
             return RequestCodec.ofText(ObjectReplies.OVERLOADED, EventBacklog.FULL);
         }
         Command<S, ?> command;
@@ -97,6 +103,7 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
             }
             commandChecks = new CheckBudget();
             enabled = schema;
+            snapshotSoon.run();
         }
         return DONE;
     }
@@ -109,16 +116,22 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
         return model.write(state, enabled.isEmpty() ? model.schema : enabled, maxBytes);
     }
 
+    private byte[] smallState() {
+        return bytes(CheckBudget.MAX_STATE_BYTES);
+    }
+
     private byte[] execute(Command<S, ?> command, CommandRun run) {
         String name = model.commands.lineOf(command);
-        byte[] before = commandChecks.before(name, () -> bytes(CheckBudget.MAX_STATE_BYTES));
+        S before = commandChecks.before(name, this::smallState, model::read);
         byte[] reply = call(command, run);
         if (before != null) {
             try {
-                byte[] unused = bytes(ObjectModel.MAX_STATE_BYTES);
+                S unused = restoredCopy();
             } catch (UnstorableException e) {
+                requireSameReplay(e, run.index);
                 commandChecks.refused(name);
-                state = model.read(before);
+                state = before;
+                snapshotSoon.run();
                 return RequestCodec.ofText(
                         ObjectReplies.REJECTED,
                         "The " + name + " was undone, because its state cannot be stored. " + e.getMessage());
@@ -135,32 +148,34 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
         } catch (VirtualMachineError | LinkageError e) {
             throw e; // The command can succeed on other members.
         } catch (Throwable e) {
-            if (e instanceof NullPointerException && namesAddedField(String.valueOf(e.getMessage()))) {
-                throw new IllegalStateException(
-                        "A command of the previous release fails on an added field, so its"
-                                + " effect would be lost. Make the code accept null there, and skip no entry: "
-                                + e.getMessage(),
-                        e);
-            }
+            requireSameReplay(e, run.index);
             return ObjectReplies.failed(e);
         } finally {
             caller = null;
         }
     }
 
-    private boolean namesAddedField(String message) {
-        return model.additionsTo(enabled).stream()
-                .filter(line -> line.contains(": "))
-                .map(line -> Pattern.quote(line.substring(line.indexOf('.') + 1, line.indexOf(": "))))
-                .anyMatch(field ->
-                        message.matches("(?is).*(\\.(get)?" + field + "(\\(\\))?\" is null|parameter " + field + ")"));
+    /**
+     * Stops a new release that fails on its own old log, in the way that an empty added field causes. Later entries are
+     * left to the comparison of replicas, because one bad command must not stop a running group.
+     */
+    private void requireSameReplay(Throwable why, long index) {
+        boolean suspicious = why instanceof NullPointerException || why instanceof UnstorableException;
+        if (suspicious && enabled.size() < model.schema.size() && index <= lastIndexAtStart.join()) {
+            throw new IllegalStateException(
+                    "A command of the previous release fails in this one, so its effect can be lost."
+                            + " Skip no entry. Accept null in added fields, or run the previous release "
+                            + "until it is ready, and close it: "
+                            + why,
+                    why);
+        }
     }
 
     /** Runs a query, and converts its result while the state is unchanged. */
     <R extends @Nullable Object, T extends @Nullable Object> T read(Query<? super S, R> query, Function<R, T> converter)
             throws Exception {
         String name = query.getClass().getName();
-        byte[] before = queryChecks.before(name, () -> bytes(CheckBudget.MAX_STATE_BYTES));
+        byte[] before = queryChecks.before(name, this::smallState, bytes -> bytes);
         caller = Thread.currentThread();
         try {
             return converter.apply(query.readFrom(state));

@@ -4,6 +4,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.objects.json.JsonOut;
 import io.jangada.objects.json.Shapes;
+import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.json.ValueShape;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionOptions;
@@ -44,6 +45,8 @@ final class ObjectMember<S> {
         this.gated = new GatedNode(node, gate, machine.events, clock);
         this.callerSession = new SessionKeeper(gated, options, clock);
         this.delivery = new EventDelivery(this, listener, listenerThread);
+        machine.snapshotSoon = node::takeSnapshot;
+        machine.lastIndexAtStart.complete(node.status().raft().lastIndex());
     }
 
     void start() {
@@ -53,15 +56,25 @@ final class ObjectMember<S> {
 
     <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command, Executor callbacks) {
         requireOutside();
-        SessionKeeper session = Thread.currentThread().equals(delivery.caller) ? ownSession : callerSession;
+        boolean ofListener = Thread.currentThread().equals(delivery.caller);
         return machine.model.commandCodec.call(
                 command,
                 bytes -> {
                     // An unregistered class can have the name of a registered one.
                     String unused = machine.model.commands.lineOf(command);
-                    return session.submit(bytes);
+                    bytes[1] = ofListener ? RequestCodec.LISTENER_COMMAND : RequestCodec.COMMAND;
+                    return (ofListener ? ownSession : callerSession)
+                            .submit(bytes)
+                            .thenCompose(this::madeFinal);
                 },
                 callbacks);
+    }
+
+    /** Reports an undone command after a snapshot, because a replay with corrected code would apply it. */
+    private CompletableFuture<byte[]> madeFinal(byte[] reply) {
+        return RequestCodec.kindOf(reply) == ObjectReplies.REJECTED
+                ? node.takeSnapshot().handle((snapshot, failure) -> reply)
+                : CompletableFuture.completedFuture(reply);
     }
 
     <R extends @Nullable Object> CompletableFuture<R> read(
@@ -70,6 +83,8 @@ final class ObjectMember<S> {
         CompletableFuture<R> copied = node.read(level, () -> {
             try {
                 return machine.read(query, result -> JsonOut.copy(anything, result));
+            } catch (UnstorableException e) {
+                throw new ResultLostException(e.getMessage());
             } catch (Throwable e) {
                 // The original can refer to the state.
                 throw ObjectReplies.exceptionOf(ObjectReplies.failed(e));

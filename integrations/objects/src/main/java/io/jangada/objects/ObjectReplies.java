@@ -7,6 +7,7 @@ import io.jangada.objects.json.JsonIn;
 import io.jangada.objects.json.JsonOut;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.json.ValueShape;
+import io.jangada.remote.NoResultException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,6 +26,7 @@ final class ObjectReplies {
 
     static final byte REJECTED = 'X';
     static final byte OVERLOADED = 'O';
+    static final byte NO_RESULT = 'N';
 
     private static final int MAX_MESSAGE_CHARS = 4_000;
     private static final Pattern LIBRARY = Pattern.compile("(java|jdk|kotlin)\\..*");
@@ -36,12 +38,8 @@ final class ObjectReplies {
             return RequestCodec.framed(
                     RESULT, JsonOut.write(shape, result, JsonOut.Mode.RESULT, JsonOut.ALL, JsonOut.MAX_MESSAGE_BYTES));
         } catch (UnstorableException e) {
-            return failed(noResult(e));
+            return RequestCodec.ofText(NO_RESULT, e.getMessage());
         }
-    }
-
-    private static Exception noResult(UnstorableException why) {
-        return new IllegalStateException("The call took effect, but its result cannot be copied. " + why.getMessage());
     }
 
     static byte[] failed(Throwable why) {
@@ -65,7 +63,7 @@ final class ObjectReplies {
         try {
             return JsonIn.read(shape, reply, RequestCodec.HEADER_BYTES, JsonOut.Mode.RESULT, JsonOut.ALL);
         } catch (UnstorableException e) {
-            throw exceptionOf(failed(noResult(e)));
+            throw new ResultLostException(e.getMessage() + (e.isUnknown() ? ". Here, upgrade the caller" : ""));
         }
     }
 
@@ -76,6 +74,7 @@ final class ObjectReplies {
                 yield new CommandFailedException(lines[0], lines[2], lines[1]);
             }
             case REJECTED -> new CommandRejectedException(RequestCodec.textOf(reply), null);
+            case NO_RESULT -> new ResultLostException(RequestCodec.textOf(reply));
             case OVERLOADED -> new OverloadedException(RequestCodec.textOf(reply));
             default ->
                 new OutcomeUnknownException(
@@ -89,9 +88,13 @@ final class ObjectReplies {
         CompletableFuture<R> result = new CompletableFuture<>();
         source.whenComplete((value, failure) -> callbacks.execute(() -> {
             try {
-                boolean unused = failure == null
-                        ? result.complete(decoder.apply(value))
-                        : result.completeExceptionally(causeOf(failure));
+                if (failure == null) {
+                    result.complete(decoder.apply(value));
+                } else {
+                    Throwable why = causeOf(failure);
+                    result.completeExceptionally(
+                            why instanceof NoResultException ? new ResultLostException(why.getMessage()) : why);
+                }
             } catch (RuntimeException | Error e) {
                 result.completeExceptionally(e);
             }

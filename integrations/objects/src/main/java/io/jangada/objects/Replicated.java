@@ -49,7 +49,8 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>All methods are thread-safe. Futures complete on a small pool of threads, so a dependent action never blocks the
- * node. They fail with a {@link CommandFailedException} or an {@link io.jangada.api.error.RaftException}.
+ * node. They fail with a {@link CommandFailedException}, a {@link ResultLostException} or an
+ * {@link io.jangada.api.error.RaftException}.
  *
  * @param <S> the state
  */
@@ -70,6 +71,7 @@ public final class Replicated<S> implements AutoCloseable {
             ForkJoinPool.defaultForkJoinWorkerThreadFactory,
             null,
             true);
+    private final Thread atExit = new Thread(this::takeLastSnapshot, "jangada-last-snapshot");
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable RemoteServer server;
 
@@ -124,7 +126,8 @@ public final class Replicated<S> implements AutoCloseable {
 
     /**
      * Stops this member, as {@link RaftNode#close} does. It first waits up to 3 seconds for the listener, and up to 15
-     * for a snapshot, so that the next release does not apply the commands of this one again.
+     * for a snapshot, so that the next release does not apply the commands of this one again. A JVM that ends without
+     * this call takes that snapshot too.
      */
     @Override
     public void close() {
@@ -133,8 +136,11 @@ public final class Replicated<S> implements AutoCloseable {
             Optional.ofNullable(server).ifPresent(RemoteServer::close);
             await("removing the delivered events", member.delivery.stop(), LISTENER_WAIT_SECONDS);
             member.closeSessions();
-            if (!member.machine.enabled.isEmpty() && member.node.status().failure() == null) {
-                await("a snapshot", member.node.takeSnapshot(), SNAPSHOT_WAIT_SECONDS);
+            takeLastSnapshot();
+            try {
+                Runtime.getRuntime().removeShutdownHook(atExit);
+            } catch (IllegalStateException e) {
+                // The JVM is already ending.
             }
         }
         try {
@@ -142,6 +148,12 @@ public final class Replicated<S> implements AutoCloseable {
         } finally {
             listenerThread.shutdownNow();
             callbacks.shutdown();
+        }
+    }
+
+    private void takeLastSnapshot() {
+        if (!member.machine.enabled.isEmpty() && member.node.status().failure() == null) {
+            await("a snapshot", member.node.takeSnapshot(), SNAPSHOT_WAIT_SECONDS);
         }
     }
 
@@ -262,6 +274,7 @@ public final class Replicated<S> implements AutoCloseable {
                     started.server = server.queries(machine::query).start(clientAddress);
                 }
                 started.member.start();
+                Runtime.getRuntime().addShutdownHook(started.atExit);
                 return started;
             } catch (IOException | RuntimeException e) {
                 started.close();

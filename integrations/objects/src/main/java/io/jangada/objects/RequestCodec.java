@@ -27,6 +27,9 @@ final class RequestCodec {
     static final byte COMMAND = 'C';
     static final byte QUERY = 'Q';
 
+    /** A command that a listener needs to empty the backlog. */
+    static final byte LISTENER_COMMAND = 'L';
+
     /** Enables a schema. Its lines follow in place of JSON. */
     static final byte ENABLE = 'S';
 
@@ -95,7 +98,8 @@ final class RequestCodec {
     }
 
     Object decode(ChoiceShape accepted, byte[] request, Predicate<String> schema) {
-        if (kindOf(request) != kind || request.length > HEADER_BYTES + JsonOut.MAX_MESSAGE_BYTES) {
+        byte found = kindOf(request) == LISTENER_COMMAND ? COMMAND : kindOf(request);
+        if (found != kind || request.length > HEADER_BYTES + JsonOut.MAX_MESSAGE_BYTES) {
             throw new UnstorableException("The bytes are no " + contract.getSimpleName()
                     + " in format 1. Send it with Replicated or ReplicatedClient, and upgrade the members first");
         }

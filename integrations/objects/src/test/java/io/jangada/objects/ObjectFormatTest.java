@@ -3,11 +3,11 @@ package io.jangada.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.objects.Releases.First;
 import io.jangada.objects.Releases.Second;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -19,14 +19,6 @@ final class ObjectFormatTest {
     private static final String PLACE = "1C[\"Place\",{\"order\":7,\"speed\":\"SLOW\"}]";
     private static final String ORDER =
             "{\"at\":\"1970-01-01T00:00:00Z\",\"code\":-9041136658968994691,\"order\":7,\"speed\":\"SLOW\"}";
-
-    @StoredName("Place")
-    record Careless(int order, First.Speed speed, String note) implements Command<First.Shop, Integer> {
-        @Override
-        public Integer applyTo(First.Shop shop, CommandContext context) {
-            return note.length();
-        }
-    }
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
@@ -52,8 +44,14 @@ final class ObjectFormatTest {
     @Test
     void bothReleasesWriteTheDocumentedBytes() throws IOException {
         String one = "\0\0\0\0\0\0\0\1";
-        String expected = "JOBJ1" + block(SCHEMA) + one + "\0\0\0\1" + one + block("[\"Order\"," + ORDER + "]")
-                + "\0\0\0\0\0\0\4\0" + block("command Place") + block("{\"orders\":[\"LIST\"," + ORDER + "]}");
+        long cubes = ("[\"Order\"," + ORDER + "]")
+                .chars()
+                .mapToLong(each -> (long) each * each * each)
+                .sum();
+        String checksum = new String(ByteBuffer.allocate(8).putLong(cubes).array(), StandardCharsets.ISO_8859_1);
+        String expected =
+                "JOBJ1" + block(SCHEMA) + one + checksum + "\0\0\0\1" + one + block("[\"Order\"," + ORDER + "]")
+                        + "\0\0\0\0\0\0\4\0" + block("command Place") + block("{\"orders\":[\"LIST\"," + ORDER + "]}");
         assertThat(Releases.first().model().enableCommand()).isEqualTo(bytes("1S" + SCHEMA));
         assertThat(Releases.second().encode(new Second.Buy(7, Second.Speed.SLOW, null)))
                 .isEqualTo(bytes(PLACE));
@@ -69,13 +67,5 @@ final class ObjectFormatTest {
         ByteArrayInputStream snapshot = new ByteArrayInputStream(bytes(snapshotOf(newer)));
         assertThatThrownBy(() -> older.apply(3, 1, newer.model.enableCommand())).hasMessageContaining("command Gift");
         assertThatThrownBy(() -> older.restore(3, 1, snapshot)).hasMessageContaining("Shop.recent");
-    }
-
-    @Test
-    void anOldCommandThatFailsOnAnAddedFieldStopsTheReplay() {
-        assertThatThrownBy(() -> replay(Replicated.builder(First.Shop::new)
-                        .commands(Careless.class)
-                        .onEvent(First.Order.class, (id, event) -> {})))
-                .hasMessageContaining("fails on an added field");
     }
 }

@@ -1,7 +1,9 @@
 package io.jangada.objects;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -10,6 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -93,5 +98,55 @@ final class RefusedStateTest {
         Maps shared = new Maps(new TreeMap<>());
         refused(() -> shared, "a new, equal object");
         refused(() -> new Started(UUID.randomUUID()), "a new, equal object");
+    }
+
+    record Crew(List<String> names) {
+        Crew {
+            Objects.checkIndex(0, names.size());
+        }
+    }
+
+    record Leave(boolean emits) implements Command<Crew, Boolean> {
+        @Override
+        public Boolean applyTo(Crew crew, CommandContext context) {
+            if (emits) {
+                context.emit(new Doubled(1));
+            }
+            return crew.names.remove("ana");
+        }
+    }
+
+    @Test
+    void statesAndEventsThatCanBeWrittenButNotRead() {
+        var builder = Replicated.builder(() -> new Crew(new ArrayList<>(List.of("ana"))))
+                .commands(Leave.class)
+                .onEvent(Doubled.class, (id, event) -> {});
+        ObjectMachine<Crew> machine = new ObjectMachine<>(builder.model());
+        machine.apply(1, 1, machine.model.enableCommand());
+        assertThat(machine.apply(2, 1, builder.encode(new Leave(true))))
+                .asString()
+                .contains("Doubled.cents");
+        assertThat(machine.apply(3, 1, builder.encode(new Leave(false))))
+                .asString()
+                .contains("undone", "constructor");
+        assertThat(machine.state.names).containsExactly("ana");
+    }
+
+    static final class Item {
+        final Queue<Integer> offers = new PriorityQueue<>();
+
+        Item(int offer) {
+            offers.add(offer);
+        }
+    }
+
+    record Stock(Item item) {}
+
+    @Test
+    void anAddedCollectionWhoseClassIsUnknown() {
+        ObjectModel<Stock> model =
+                Replicated.builder(() -> new Stock(new Item(1))).model();
+        assertThatThrownBy(() -> model.read("{\"item\":{}}".getBytes(StandardCharsets.UTF_8)))
+                .hasMessageContaining("Stock.item.offers: old objects");
     }
 }

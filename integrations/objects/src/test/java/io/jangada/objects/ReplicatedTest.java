@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -121,7 +121,7 @@ final class ReplicatedTest {
                                 "Board.lists[hashed]",
                                 new Clocked(),
                                 "Register it",
-                                new Put("sorted", new TreeSet<>(Comparator.reverseOrder())),
+                                new Put("sorted", new TreeSet<>(String.CASE_INSENSITIVE_ORDER)),
                                 "Put.values")
                         .forEach((command, message) -> assertThat(failureOf(execute.apply(command)))
                                 .isInstanceOf(CommandRejectedException.class)
@@ -130,6 +130,7 @@ final class ReplicatedTest {
             assertThat(failureOf(client.read(state -> 1))).hasMessageContaining("lambda");
             assertThat(failureOf(board.read(state -> board.read(new Keys()).join())))
                     .hasMessageContaining("cannot call");
+            assertThat(failureOf(board.read(state -> new AtomicLong()))).isInstanceOf(ResultLostException.class);
             assertThat(client.read(new Keys()).get()).containsExactly("bad");
         }
     }
@@ -182,6 +183,9 @@ final class ReplicatedTest {
         machine.apply(1, 1, machine.model.enableCommand());
         IntStream.range(2, 70).forEach(index -> machine.apply(index, 1, builder.encode(new Count(MEBIBYTE))));
         assertThat(machine.events.oldest(100)).hasSize(64).hasSize(machine.state.count);
+        byte[] ofListener = builder.encode(new Count(1));
+        ofListener[1] = RequestCodec.LISTENER_COMMAND;
+        assertThat(machine.apply(70, 1, ofListener)).asString().isEqualTo("1R65");
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,8 @@ enum ContainerKind {
     ENUM_SET(EnumSet.class),
     ENUM_MAP(EnumMap.class),
     FIXED_LIST(List.class),
+    REVERSE_SET(TreeSet.class),
+    REVERSE_MAP(TreeMap.class),
     // All further kinds are immutable. They differ in the calls that throw an exception.
     OPTIONAL(Optional.class),
     ENTRY(Map.Entry.class),
@@ -56,7 +59,7 @@ enum ContainerKind {
     private static final Map<String, ContainerKind> BY_CLASS = new HashMap<>();
 
     static {
-        Stream.of(values()).forEach(kind -> BY_CLASS.put(kind.type.getName(), kind));
+        Stream.of(values()).forEach(kind -> BY_CLASS.putIfAbsent(kind.type.getName(), kind));
         FIXED_LIST.like(Arrays.asList(1, 2));
         ENTRY.like(Map.entry(1, 2));
         LIST_OF.like(List.of(), List.of(1));
@@ -93,12 +96,33 @@ enum ContainerKind {
             List<?> list = (List<?>) value;
             return list.stream().allMatch(Objects::nonNull) && List.copyOf(list) == value ? LIST_OF : STREAM_LIST;
         }
+        if (kind == TREE_SET || kind == TREE_MAP) {
+            return treeFor(value);
+        }
         boolean randomOrder =
                 (kind == SET_OF && ((Set<?>) value).size() > 1) || (kind == MAP_OF && ((Map<?, ?>) value).size() > 1);
         return randomOrder || hasComparator(value) || (kind == MAP && hasAccessOrder(value)) ? null : kind;
     }
 
+    /** Returns the tree with the order of this container, or null. */
+    static @Nullable ContainerKind treeFor(Object value) {
+        boolean reverse = Comparator.reverseOrder().equals(comparatorOf(value));
+        if (hasComparator(value) && !reverse) {
+            return null;
+        } else if (value instanceof SortedMap) {
+            return reverse ? REVERSE_MAP : TREE_MAP;
+        } else if (value instanceof SortedSet) {
+            return reverse ? REVERSE_SET : TREE_SET;
+        }
+        return null;
+    }
+
     static boolean hasComparator(Object value) {
+        Object order = comparatorOf(value);
+        return order != null && !order.equals(Comparator.naturalOrder());
+    }
+
+    private static @Nullable Object comparatorOf(Object value) {
         Object order = null;
         if (value instanceof SortedMap<?, ?> map) {
             order = map.comparator();
@@ -107,7 +131,7 @@ enum ContainerKind {
         } else if (value instanceof PriorityQueue<?> queue) {
             order = queue.comparator();
         }
-        return order != null && !order.equals(Comparator.naturalOrder());
+        return order;
     }
 
     /** Tests a clone, because the map has no method that reports its order. */
@@ -140,6 +164,9 @@ enum ContainerKind {
             case MAP -> filled(new LinkedHashMap<>(), items);
             case TREE_SET -> new TreeSet<>(items);
             case TREE_MAP -> filled(new TreeMap<>(), items);
+            case REVERSE_SET ->
+                items.stream().collect(Collectors.toCollection(() -> new TreeSet<Object>(Collections.reverseOrder())));
+            case REVERSE_MAP -> filled(new TreeMap<>(Collections.reverseOrder()), items);
             case DEQUE, LINKED_LIST, HEAP -> queueOf(items);
             case ENUM_SET, ENUM_MAP -> ofEnum(items, keyType);
             case FIXED_LIST -> Arrays.asList(items.toArray());

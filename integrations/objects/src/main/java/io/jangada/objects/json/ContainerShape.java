@@ -1,15 +1,15 @@
 package io.jangada.objects.json;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,13 +46,9 @@ final class ContainerShape extends ValueShape {
             return exact;
         }
         // A message fixes the order of its sender, so all members get the same one.
-        boolean compares = ContainerKind.hasComparator(value);
-        ContainerKind similar = usual;
-        if (value instanceof Map) {
-            similar = value instanceof SortedMap && !compares ? ContainerKind.TREE_MAP : ContainerKind.MAP;
-        } else if (value instanceof Set) {
-            similar = value instanceof SortedSet && !compares ? ContainerKind.TREE_SET : ContainerKind.SET;
-        }
+        ContainerKind tree = ContainerKind.treeFor(value);
+        boolean compares = tree == null && ContainerKind.hasComparator(value);
+        ContainerKind similar = Objects.requireNonNullElse(tree, value instanceof Set ? ContainerKind.SET : usual);
         if (mode == JsonOut.Mode.STATE
                 || !fits(similar)
                 || (compares && (mode == JsonOut.Mode.COMMAND || value instanceof Queue))) {
@@ -95,7 +91,7 @@ final class ContainerShape extends ValueShape {
 
     private static UnstorableException changedKey() {
         return new UnstorableException("a key, or its order or equality, has changed after it was added. Use"
-                + " immutable keys, and keep their compareTo and equals");
+                + " immutable keys, and keep their compareTo, equals and the order of enum values");
     }
 
     @Override
@@ -139,5 +135,10 @@ final class ContainerShape extends ValueShape {
             throw refusal(type);
         }
         parts.forEach(part -> schema.visit(part, "[]"));
+    }
+
+    /** Returns whether the declared type leaves the order of the elements open. */
+    boolean hasOpenOrder() {
+        return List.of(Collection.class, Set.class, Map.class, Queue.class).contains(type);
     }
 }

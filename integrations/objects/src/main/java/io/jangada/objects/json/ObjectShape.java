@@ -115,6 +115,12 @@ final class ObjectShape extends ValueShape {
             } else if (values[part.position] != ABSENT) {
                 part.set(object, values[part.position]);
             } else if (!factory.initializes || mode == JsonOut.Mode.COMMAND) {
+                if (mode == JsonOut.Mode.STATE && part.shape instanceof ContainerShape added && added.hasOpenOrder()) {
+                    throw new UnstorableException(
+                                    "old objects lack this collection, and its class is unknown. Declare that "
+                                            + "class, or add a constructor without parameters")
+                            .in(part.step());
+                }
                 part.set(object, part.shape.empty());
             }
         }

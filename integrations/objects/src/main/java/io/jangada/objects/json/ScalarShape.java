@@ -10,8 +10,11 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
 import java.time.Period;
+import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -57,6 +60,9 @@ final class ScalarShape extends ValueShape {
         add(OffsetDateTime.class, OffsetDateTime::parse);
         add(ZonedDateTime.class, ZonedDateTime::parse);
         add(YearMonth.class, YearMonth::parse);
+        add(Year.class, text -> Year.of(Integer.parseInt(text)));
+        add(MonthDay.class, MonthDay::parse);
+        add(OffsetTime.class, OffsetTime::parse);
         add(ZoneId.class, ZoneId::of);
     }
 

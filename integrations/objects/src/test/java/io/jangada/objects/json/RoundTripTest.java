@@ -156,6 +156,7 @@ final class RoundTripTest {
                                 one,
                                 Map.of(),
                                 new TreeMap<>(one),
+                                new TreeMap<>(new TreeMap<>(one).descendingMap()),
                                 new LinkedHashMap<>(one),
                                 new EnumMap<>(one),
                                 new EnumMap<>(Color.class),
@@ -167,6 +168,7 @@ final class RoundTripTest {
                                 new TreeSet<>(green),
                                 new LinkedHashSet<>(green),
                                 new TreeSet<>(),
+                                new TreeSet<>(new TreeSet<>(green).descendingSet()),
                                 new PriorityQueue<>(green),
                                 Set.copyOf(green),
                                 Collections.singleton(Color.GREEN))));

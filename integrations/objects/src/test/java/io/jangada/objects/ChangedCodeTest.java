@@ -1,0 +1,110 @@
+package io.jangada.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.MemberList;
+import io.jangada.ports.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Another release must not silently change the outcome of earlier commands. Closing only the node omits the last
+ * snapshot.
+ */
+@Timeout(120)
+final class ChangedCodeTest {
+    static final class Till {
+        long cents;
+        Set<String> tags = new TreeSet<>();
+    }
+
+    record Book(long cents) implements Command<Till, Long> {
+        @Override
+        public Long applyTo(Till till, CommandContext context) {
+            till.tags = cents < 0 ? new HashSet<>() : till.tags;
+            return till.cents += cents;
+        }
+    }
+
+    @StoredName("Book")
+    record Corrected(long cents) implements Command<Till, Long> {
+        @Override
+        public Long applyTo(Till till, CommandContext context) {
+            return till.cents += 2 * cents;
+        }
+    }
+
+    @StoredName("Book")
+    record Careless(long cents, String tag) implements Command<Till, Boolean> {
+        @Override
+        public Boolean applyTo(Till till, CommandContext context) {
+            return till.tags.add(tag);
+        }
+    }
+
+    private final List<String> addresses = FreePorts.addresses(2);
+    private final Path folder;
+
+    ChangedCodeTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    private Replicated<Till> start(Class<?> command, int member) throws IOException {
+        return Replicated.builder(Till::new)
+                .commands(command)
+                .members(MemberList.of(addresses.subList(0, member + 1)).self(addresses.get(member)))
+                .directory(folder.resolve("m" + member))
+                .node(node -> node.requestTimeout(Duration.ofMinutes(1)))
+                .start();
+    }
+
+    @Test
+    void anUndoneCommandStaysUndoneAfterItsCorrection() throws Exception {
+        try (Replicated<Till> till = start(Book.class, 0)) {
+            assertThatThrownBy(till.execute(new Book(-5))::get).hasMessageContaining("undone");
+            till.node().close();
+        }
+        try (Replicated<Till> till = start(Corrected.class, 0)) {
+            assertThat(till.read(state -> state.cents).get()).isZero();
+        }
+    }
+
+    @Test
+    void aNewMemberDoesNotApplyTheCommandsOfThePreviousRelease() throws Exception {
+        try (Replicated<Till> till = start(Book.class, 0)) {
+            till.execute(new Book(5)).get();
+        }
+        try (Replicated<Till> first = start(Corrected.class, 0);
+                Replicated<Till> added = start(Corrected.class, 1)) {
+            assertThat(added.execute(new Corrected(1)).get()).isEqualTo(7);
+            assertThat(first.read(state -> state.cents).get()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void aReplayThatFailsOnAnAddedFieldStopsUntilThePreviousReleaseHasClosed() throws Exception {
+        try (Replicated<Till> till = start(Book.class, 0)) {
+            till.execute(new Book(0)).get();
+            till.node().takeSnapshot().get();
+            till.execute(new Book(5)).get();
+            till.node().close();
+        }
+        try (Replicated<Till> till = start(Careless.class, 0)) {
+            assertThatThrownBy(till.read(state -> state.cents)::get).hasStackTraceContaining("previous release");
+        }
+        for (Class<?> release : List.of(Book.class, Careless.class)) {
+            try (Replicated<Till> till = start(release, 0)) {
+                assertThat(till.read(state -> state.cents).get()).isEqualTo(5);
+            }
+        }
+    }
+}
