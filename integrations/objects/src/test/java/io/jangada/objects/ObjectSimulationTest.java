@@ -29,7 +29,8 @@ final class ObjectSimulationTest {
         Set<String> seen = run(1, Seeds.count(40));
         assertThat(seen).contains("old command", "event");
         if (!Seeds.isSample()) {
-            assertThat(seen).contains("new command", "CommandRejectedException", "repeated event");
+            assertThat(seen)
+                    .contains("new command", "CommandRejectedException", "SessionExpiredException", "repeated event");
         }
     }
 

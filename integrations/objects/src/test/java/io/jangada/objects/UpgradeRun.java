@@ -13,12 +13,15 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.objects.Releases.First;
 import io.jangada.objects.Releases.Second;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionLimits;
 import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.disk.Survival;
 import io.jangada.testkit.sim.Scheduler;
 import io.jangada.testkit.sim.SimRandom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +35,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One seed: canaries and rollbacks, then an upgrade, with crashes, partitions and a failing listener. The checks use
- * results, reads, events, the status and the entries on the network.
+ * One seed: canaries and rollbacks, then an upgrade, with crashes, partitions, expiring sessions and a failing
+ * listener. The checks use results, reads, events, the status and the entries on the network.
  */
 final class UpgradeRun {
     private static final List<NodeId> IDS = List.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
@@ -68,6 +71,9 @@ final class UpgradeRun {
             restart(id, FIRST);
         }
         pass(5 * SECOND_NANOS);
+        if (random.chance(0.5)) {
+            shortenSessions(member(random.pick(IDS)));
+        }
         NodeId last = random.pick(IDS);
         List<NodeId> canaries = IDS.stream().filter(id -> !id.equals(last)).toList();
         for (int i = 0; i < 4; i++) {
@@ -92,10 +98,18 @@ final class UpgradeRun {
         disturb();
         disturb();
         heal();
+        interruptWork();
         List<Integer> recent = checkEnd();
         assertThat(!calm || (first.isDone() && recent.contains(firstUpgraded)))
                 .as("the last member stores new fields at once")
                 .isTrue();
+    }
+
+    /** Lets sessions expire during a partition. Their usual time to live is longer than a run. */
+    private void shortenSessions(SimulatedMember<?> member) {
+        SessionLimits limits = SessionLimits.DEFAULT.withTimeToLive(Duration.ofSeconds(random.between(3, 8)));
+        member.object.node.propose(SessionCommand.setLimits(limits, member.epochMillis()));
+        pass(SECOND_NANOS);
     }
 
     private SimulatedMember<?> member(NodeId id) {
@@ -111,14 +125,17 @@ final class UpgradeRun {
     }
 
     private void disturb() throws IOException {
-        for (int step = 0; step < 20; step++) {
+        for (long left = random.between(6, 16); left > 0; left--) {
             SimulatedMember<?> member = member(random.pick(IDS));
-            switch (member.alive ? random.below(30) : random.below(2)) {
+            switch (member.alive ? random.below(16) : random.below(2)) {
                 case 0 -> restart(member.id, requireNonNull(releases.get(member.id)));
                 case 1 -> member.close();
                 case 2 -> {
+                    // The partition can separate a command from its reply.
+                    order(member, ++lastOrder);
+                    pass(random.exponential(SECOND_NANOS / 100));
                     member.isolated = true;
-                    member.after(random.exponential(3 * SECOND_NANOS), () -> member.isolated = false);
+                    member.after(random.exponential(4 * SECOND_NANOS), () -> member.isolated = false);
                 }
                 case 3 -> listenerFails = !listenerFails;
                 case 4 -> member.object.node.stepDown();
@@ -126,6 +143,24 @@ final class UpgradeRun {
             }
             pass(random.exponential(random.chance(0.5) ? SECOND_NANOS / 30 : SECOND_NANOS));
         }
+    }
+
+    /** Ends the load with a burst and a fault, because later commands would hide work that does not resume. */
+    private void interruptWork() throws IOException {
+        listenerFails = true;
+        for (int i = 0; i < 4; i++) {
+            order(member(random.pick(IDS)), ++lastOrder);
+        }
+        pass(random.exponential(SECOND_NANOS));
+        for (NodeId id : IDS) {
+            if (random.chance(0.3)) {
+                restart(id, SECOND);
+            } else {
+                member(id).object.node.stepDown();
+            }
+        }
+        listenerFails = false;
+        pass(15 * SECOND_NANOS);
     }
 
     private void heal() throws IOException {
@@ -136,7 +171,10 @@ final class UpgradeRun {
                 restart(id, requireNonNull(releases.get(id)));
             }
         }
-        pass(45 * SECOND_NANOS);
+        pass(35 * SECOND_NANOS);
+        for (SimulatedMember<?> member : members.values()) {
+            require(member.object.machine.events.bytes() == 0, "a healthy group keeps events");
+        }
     }
 
     private void pass(long nanos) {
@@ -147,9 +185,9 @@ final class UpgradeRun {
         }
         for (SimulatedMember<?> member : members.values()) {
             NodeStatus status = member.object.node.status();
-            require(
-                    status.failure() == null && !status.isSuspect(member.id),
-                    "a member has stopped or diverged: " + status);
+            if (status.failure() != null || status.isSuspect(member.id)) {
+                violations.add("a member has stopped or diverged: " + status);
+            }
         }
         assertThat(violations).isEmpty();
     }
@@ -170,7 +208,11 @@ final class UpgradeRun {
                     case 6 -> new First.Place(order, First.Speed.SLOW);
                     default -> new Second.Buy(order, Second.Speed.SLOW, null);
                 };
-        member.execute(command).whenComplete((position, failure) -> {
+        CompletableFuture<?> result = member.execute(command);
+        member.after(
+                ObjectMember.OPTIONS.deadline().toNanos() + SECOND_NANOS,
+                () -> require(result.isDone(), order + " has not ended by its deadline"));
+        result.whenComplete((position, failure) -> {
             if (failure instanceof RaftException known) {
                 seen.add(known.getClass().getSimpleName());
                 require(
