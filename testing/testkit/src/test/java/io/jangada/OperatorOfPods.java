@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 /** An operator with rollouts that trust readiness, a second environment, restore drills and recoveries. */
 final class OperatorOfPods {
     private static final Pattern FILE = Pattern.compile("RECOVER-\\w+");
+    private static final Pattern SURVIVOR = Pattern.compile("let (\\S+) continue alone");
     private static final Pattern CODE = Pattern.compile("recovery code (\\S+)");
 
     private final OperatedWorld world;
@@ -53,17 +54,49 @@ final class OperatorOfPods {
                 settle();
             }
         }
-        if (group.listed && pods.size() == 3 && random.chance(0.3)) {
+        if (group.listed && pods.size() == 3 && random.chance(0.5)) {
             replaceAddress();
+        } else if (group.listed && pods.size() == 5 && random.chance(0.5)) {
+            chooseSurvivor();
         }
     }
 
-    /** One rollout removes an address and lists another one, whose pod starts at any step. */
+    /** Two of five pods survive: a previous leader with uncommitted entries, and a pod with later commands. */
+    private void chooseSurvivor() {
+        happens("choice of a survivor");
+        group.mustServe = false;
+        OperatedMachine previous = group.leader();
+        previous.isolated = true;
+        IntStream.range(0, random.below(100)).forEach(unused -> world.propose(previous));
+        group.requireService(group.without(previous));
+        OperatedMachine current = random.pick(group.without(previous));
+        long surviving = current.state.latest;
+        group.pass(500);
+        group.without(previous).stream().filter(pod -> pod != current).forEach(OperatedMachine::erase);
+        world.running().stream().filter(pod -> random.chance(0.5)).forEach(group::start);
+        group.pass(2_500);
+        world.partition(false);
+        group.pass(7_000);
+        String address = advice(random.pick(world.running()), SURVIVOR).group(1);
+        OperatedMachine chosen = address.equals(current.address()) ? current : previous;
+        group.without(chosen).forEach(pod -> pod.mayFail = true);
+        // The recovery may lose only the commands that no survivor has.
+        world.acknowledged = surviving;
+        continueAlone(chosen, List.of(chosen));
+        group.requireService(List.of(chosen));
+    }
+
+    /** One rollout removes an address and lists another one, whose pod starts first if the old one is lost. */
     private void replaceAddress() {
         happens("address replaced");
         OperatedMachine old = pods.remove(random.below(3));
         Release release = old.release;
-        pods.add(random.below(3), world.newMachine(0, 4));
+        boolean lost = random.chance(0.4);
+        if (lost) {
+            happens("lost address replaced");
+            old.kill();
+        }
+        pods.add(lost ? 0 : random.below(3), world.newMachine(0, 4));
         group.mustServe = false;
         MemberList list = MemberList.of(
                         pods.stream().map(OperatedMachine::address).toList())
@@ -72,7 +105,9 @@ final class OperatorOfPods {
             pod.settings = builder -> builder.members(list.self(pod.address()));
             deploy(pod, release, false);
             group.awaitReady(List.of(pod));
-            world.pause();
+            if (!lost) {
+                world.pause();
+            }
         }
         world.require(
                 world.await(20_000, () -> pods.stream()

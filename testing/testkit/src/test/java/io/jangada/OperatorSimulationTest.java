@@ -88,6 +88,8 @@ public class OperatorSimulationTest {
                         "second history",
                         "surge",
                         "address replaced",
+                        "lost address replaced",
+                        "choice of a survivor",
                         "wrong release",
                         "rollback",
                         "stale record",

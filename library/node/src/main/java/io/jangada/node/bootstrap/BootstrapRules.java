@@ -336,10 +336,11 @@ public final class BootstrapRules {
                         .ifPresent(node -> Collections.addAll(
                                 steps, new MembershipStep.Promote(id), new MembershipStep.Promote(node)));
             } else if (!members.promotions().containsKey(id)) {
+                NodeId replaced = voter.isNone() ? removedVoter(asker, leader, isLive) : voter;
                 steps.add(
-                        voter.isNone()
+                        replaced.isNone()
                                 ? new MembershipStep.AddVoter(id, info)
-                                : new MembershipStep.Replace(id, info, voter));
+                                : new MembershipStep.Replace(id, info, replaced));
             }
         } else if (members.voters().size() == 3
                 && members.isVoter(id)
@@ -349,6 +350,19 @@ public final class BootstrapRules {
         }
         leaving.forEach(node -> steps.add(new MembershipStep.Remove(node)));
         return steps;
+    }
+
+    /**
+     * Returns the voter whose place a new address takes, or {@link NodeId#NONE}. A rollout continues as soon as the new
+     * voter is ready, so a lost one must no longer count by then. A group below three voters grows first.
+     */
+    private static NodeId removedVoter(InstanceReport asker, InstanceReport leader, Predicate<NodeId> isLive) {
+        List<NodeId> voters = leader.members().voters();
+        return asker.settings().removed().stream()
+                .flatMap(address -> leader.membersAt(address).stream())
+                .filter(node -> voters.size() >= 3 && voters.contains(node))
+                .min(Comparator.comparing(isLive::test))
+                .orElse(NodeId.NONE);
     }
 
     private boolean hasMoved(InstanceReport group) {

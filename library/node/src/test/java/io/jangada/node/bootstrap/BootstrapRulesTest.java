@@ -103,4 +103,15 @@ class BootstrapRulesTest {
         assertThat(decide(own + group + "; a" + group + "; b" + group, "").action())
                 .isEqualTo(action);
     }
+
+    @ParameterizedTest
+    @CsvSource({"b", "c"})
+    void aNewVoterReplacesTheRemovedVoterThatIsSilent(String address) {
+        InstanceReport leader = ReportText.parse("a group=7 leader=a voters=abc");
+        NodeId silent = leader.membersAt(address).get(0);
+        assertThat(BootstrapRules.stepsFor(ReportText.parse("d list=ade remove=bc"), leader, id -> !id.equals(silent)))
+                .singleElement()
+                .isInstanceOfSatisfying(MembershipStep.Replace.class, step -> assertThat(step.leaving())
+                        .isEqualTo(silent));
+    }
 }
