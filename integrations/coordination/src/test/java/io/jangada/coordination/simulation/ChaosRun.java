@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,32 @@ public final class ChaosRun {
         if (ledger.violations.isEmpty()) {
             checkAtRest();
         }
+        if (ledger.violations.isEmpty() && backup != null) {
+            restoreUnderLongLease(backup);
+        }
         return ledger.violations;
+    }
+
+    /** An unreachable holder has a longer lease than all in the backup, and than the wait of a new group. */
+    private void restoreUnderLongLease(byte[] state) {
+        Duration lease = Duration.ofSeconds(chance.between(10, 25));
+        ClientTimes times = new ClientTimes(lease, TIMES.requestTimeout(), Duration.ZERO);
+        VirtualProcess process = new VirtualProcess(group.time, 1, false);
+        new VirtualInstance(group, INSTANCES + 1, process, times, ledger).claim("long", 1, true);
+        runUntil(group.time.now() + chance.between(100, 2_000) * MILLI);
+        group.isolated.add(INSTANCES + 1);
+        for (int left = 1 + chance.below(2); left > 0; left--) {
+            group.leader().ifPresent(leader -> restore(leader, state));
+            runUntil(group.time.now() + chance.between(10, 1_500) * MILLI);
+        }
+        int restarted = 1 + chance.below(INSTANCES);
+        instance(restarted).process.alive = false;
+        start(restarted);
+        HolderLedger.Holder next = instance(1 + chance.below(INSTANCES)).claim("long", 1, true);
+        runUntil(group.time.now() + lease.plusSeconds(10).toNanos());
+        if (ledger.violations.isEmpty() && !next.claim().token().isDone()) {
+            ledger.violations.add("a waiter is not served after a restore");
+        }
     }
 
     private void runUntil(long nanos) {
@@ -176,15 +202,18 @@ public final class ChaosRun {
         }
     }
 
+    private static CompletableFuture<?> restore(Member leader, byte[] state) {
+        return leader.local
+                .restore(
+                        PortableSnapshot.asBackup(new ByteArrayInputStream(state)),
+                        Runnable::run,
+                        Duration.ofSeconds(3))
+                .future();
+    }
+
     private void backUpOrRestore(Member leader) {
         if (backup != null && chance.chance(0.7)) {
-            leader.local
-                    .restore(
-                            PortableSnapshot.asBackup(new ByteArrayInputStream(backup)),
-                            Runnable::run,
-                            Duration.ofSeconds(3))
-                    .future()
-                    .thenRun(() -> restores++);
+            restore(leader, backup).thenRun(() -> restores++);
             return;
         }
         leader.snapshots.newest().ifPresent(snapshot -> {
