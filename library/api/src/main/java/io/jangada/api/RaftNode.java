@@ -171,7 +171,7 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
     /**
      * Transfers leadership from this node to another voter, and returns the new leader. Commands that arrive during the
      * transfer wait for the new leader, but at most for the longest election timeout. A transfer to the node that
-     * already leads completes at once.
+     * already leads completes at once. If another voter wins the election, the result is not the target.
      *
      * <p>The future fails with a {@link io.jangada.api.error.NotLeaderException} if this node is not the leader, and
      * with a {@link io.jangada.api.error.TransferFailedException} if the transfer failed. This node then remains the

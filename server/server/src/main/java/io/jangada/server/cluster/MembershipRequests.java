@@ -110,9 +110,18 @@ public final class MembershipRequests {
     public CompletableFuture<NodeId> transfer(NodeId target, long deadlineNanos, ScheduledExecutorService timer) {
         Supplier<CompletableFuture<NodeId>> action =
                 () -> node.transferLeadership(target, Duration.ofNanos(Math.max(1, deadlineNanos - clock.nanoTime())))
+                        .thenApply(leader -> requireTarget(target, leader))
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(transferFailure(failure)));
         // The node reports a transfer that times out itself, shortly after the deadline.
         return new RetryingRequest<>(action, watch, timer, deadlineNanos + REPORT_NANOS).start(deadlines);
+    }
+
+    /** Another voter can win the election. etcd then waits for the target until its request times out. */
+    private static NodeId requireTarget(NodeId target, NodeId leader) {
+        if (!target.isNone() && !leader.equals(target)) {
+            throw new ServerException(ServerError.TRANSFER_TIMED_OUT);
+        }
+        return leader;
     }
 
     private static Throwable transferFailure(Throwable failure) {

@@ -205,6 +205,21 @@ class MembershipServicesTest {
     }
 
     @Test
+    void aTransferFailsIfAnotherMemberThanItsTargetWins() {
+        String error = "UNAVAILABLE etcdserver: request timed out, leader transfer took too long";
+        port.node().endNextTransferWith(NodeId.of(0x33));
+        assertError(() -> moveTo(0x22), error);
+        port.node().endNextTransferWith(NodeId.of(0x11));
+        assertError(
+                () -> admin.transfer(
+                        TransferRequest.newBuilder().setTarget(0x22).build()),
+                error);
+        port.node().endNextTransferWith(NodeId.of(0x33));
+        assertThat(admin.transfer(TransferRequest.getDefaultInstance()).getLeader())
+                .isEqualTo(0x33);
+    }
+
+    @Test
     void aTransferWaitsForTheEndOfAMembershipChange() {
         port.node().failNextChange(new TransferFailedException(TransferOutcome.CHANGE_OPEN));
         port.node().failNextChange(new TransferFailedException(TransferOutcome.CHANGE_OPEN));

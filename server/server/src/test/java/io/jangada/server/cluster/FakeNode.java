@@ -101,6 +101,11 @@ public final class FakeNode<R> implements RaftNode<R> {
         scriptedChanges.add(() -> CompletableFuture.failedFuture(cause));
     }
 
+    /** Makes the next transfer return this leader, whatever its target is. */
+    public synchronized void endNextTransferWith(NodeId winner) {
+        scriptedChanges.add(() -> CompletableFuture.completedFuture(winner));
+    }
+
     /** Makes the next proposal or read barrier never complete. */
     public synchronized void hangNext() {
         scripted.add(CompletableFuture::new);
@@ -277,7 +282,7 @@ public final class FakeNode<R> implements RaftNode<R> {
     public synchronized CompletableFuture<NodeId> transferLeadership(NodeId target, Duration timeout) {
         Supplier<CompletableFuture<?>> script = scriptedChanges.poll();
         if (script != null) {
-            return script.get().thenApply(never -> NodeId.NONE);
+            return script.get().thenApply(NodeId.class::cast);
         }
         if (!leader.equals(self)) {
             return CompletableFuture.failedFuture(new NotLeaderException(leader));
