@@ -147,21 +147,30 @@ public final class ClusterClient {
     /**
      * Renews a lease once. The time to live in the response is 0 if the lease does not exist.
      *
-     * @param ttl a server gets at most a third of this time, so that the next one can still renew the lease
+     * @param ttl a server first gets a third of this time, so that the next one can still renew the lease. If all fail,
+     *     the limit doubles up to the timeout, because a lease does not expire while there is no leader
      */
     public LeaseKeepAliveResponse keepAlive(long lease, Duration ttl) {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         Duration limit = ttl.dividedBy(3);
-        return call(REPEATABLE, Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED), channel -> {
-            ServerEndpoint server = endpoints.get(current);
-            boolean shortens = endpoints.size() > 1 && limit.compareTo(server.timeout()) < 0;
-            return ClientCalls.blockingUnaryCall(
-                    shortens ? server.withTimeout(limit).channel() : channel,
-                    LeaseGrpc.getLeaseKeepAliveMethod(),
-                    CallOptions.DEFAULT,
-                    request);
-        });
+        boolean shortens =
+                endpoints.size() > 1 && limit.compareTo(endpoints.get(current).timeout()) < 0;
+        try {
+            return call(
+                    REPEATABLE,
+                    Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED),
+                    channel -> ClientCalls.blockingUnaryCall(
+                            shortens ? endpoints.get(current).withTimeout(limit).channel() : channel,
+                            LeaseGrpc.getLeaseKeepAliveMethod(),
+                            CallOptions.DEFAULT,
+                            request));
+        } catch (ClientException e) {
+            if (!shortens) {
+                throw e;
+            }
+            return keepAlive(lease, ttl.multipliedBy(2));
+        }
     }
 
     public LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request) {

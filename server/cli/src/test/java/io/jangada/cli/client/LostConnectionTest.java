@@ -6,9 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.grpc.GrpcService;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.rpc.KVGrpc;
+import io.jangada.etcd.rpc.LeaseGrpc;
+import io.jangada.etcd.rpc.LeaseKeepAliveRequest;
+import io.jangada.etcd.rpc.LeaseKeepAliveResponse;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeRequest;
@@ -19,6 +25,7 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,6 +118,35 @@ class LostConnectionTest {
         assertThatThrownBy(() -> client.change(ChangeRequest.getDefaultInstance()))
                 .hasMessage("the connection to " + first + " was lost (UNAVAILABLE). The outcome is unknown: check"
                         + " 'jangada member list' before you repeat the change.");
+    }
+
+    @Test
+    void aRenewalOfAShortLeaseWaitsIfAllServersAreSlow() {
+        ServerCalls.UnaryMethod<LeaseKeepAliveRequest, LeaseKeepAliveResponse> late = (request, observer) ->
+                CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS).execute(() -> {
+                    observer.onNext(
+                            LeaseKeepAliveResponse.newBuilder().setTTL(1).build());
+                    observer.onCompleted();
+                });
+        ServerServiceDefinition leases = ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME)
+                .addMethod(
+                        LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
+                                .setType(MethodType.UNARY)
+                                .build(),
+                        ServerCalls.asyncUnaryCall(late))
+                .build();
+        Server slow = Server.builder()
+                .http(0)
+                .service(GrpcService.builder().addService(leases).build())
+                .build();
+        try {
+            ServerEndpoint endpoint = endpoint(slow);
+            ClusterClient client = new ClusterClient(List.of(endpoint, endpoint));
+
+            assertThat(client.keepAlive(1, Duration.ofMillis(300)).getTTL()).isEqualTo(1);
+        } finally {
+            slow.closeAsync();
+        }
     }
 
     @Test
