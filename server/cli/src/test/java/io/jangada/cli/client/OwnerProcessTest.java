@@ -60,6 +60,51 @@ class OwnerProcessTest {
         assertThat(folder.resolve("continued")).doesNotExist();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProgramThatOutlivesItsScriptCleansUpUnlessTheLockIsLost(boolean lost, @TempDir Path folder) throws Exception {
+        OwnerProcess script = startOrphan(folder);
+
+        Thread signal = new Thread(script::stop);
+        signal.start();
+        while (signal.isAlive() && signal.getState() != Thread.State.TIMED_WAITING) {
+            Thread.sleep(10);
+        }
+        assertThat(script.onExit()).isNotDone();
+        if (lost) {
+            script.abort();
+        }
+        Files.createFile(folder.resolve("proceed"));
+        script.onExit().get();
+
+        assertThat(Files.exists(folder.resolve("finished"))).isEqualTo(!lost);
+    }
+
+    @Test
+    void withoutASignalAScriptCanLeaveADaemon(@TempDir Path folder) throws Exception {
+        OwnerProcess script = startOrphan(folder);
+
+        script.onExit().get();
+        script.stop(); // The shutdown hook also runs after a normal exit.
+
+        Files.createFile(folder.resolve("proceed"));
+        while (!Files.exists(folder.resolve("finished"))) {
+            Thread.sleep(10);
+        }
+    }
+
+    private static OwnerProcess startOrphan(Path folder) throws Exception {
+        Files.writeString(folder.resolve("job"), """
+                sleep 1.5
+                kill $PPID
+                while kill -0 $PPID; do sleep 0.01; done
+                : > started
+                while [ ! -f proceed ] && [ -f job ]; do sleep 0.1; done
+                : > finished
+                """);
+        return start(folder, "");
+    }
+
     private static OwnerProcess start(Path folder, String trap) throws InterruptedException {
         OwnerProcess script = OwnerProcess.start(
                 List.of("sh", "-c", trap + "cd \"$FOLDER\"; sh job > output 2>&1; : > continued"),
