@@ -17,7 +17,7 @@ public final class OwnerProcess {
 
     private final Process process;
     private final CompletableFuture<?> ended = new CompletableFuture<>();
-    private volatile List<ProcessHandle> recent = List.of();
+    volatile List<ProcessHandle> recent = List.of();
     private volatile boolean aborted;
 
     private OwnerProcess(Process process) {

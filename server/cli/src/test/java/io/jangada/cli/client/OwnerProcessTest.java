@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -63,10 +65,19 @@ class OwnerProcessTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aProgramThatOutlivesItsScriptCleansUpUnlessTheLockIsLost(boolean lost, @TempDir Path folder) throws Exception {
-        OwnerProcess script = startOrphan(folder);
+        OwnerProcess script = startJob(folder);
 
-        Thread signal = new Thread(script::stop);
+        CountDownLatch orphaned = new CountDownLatch(1);
+        Thread signal = new Thread(() -> {
+            // The monitor keeps the descendants known, however late the signal is.
+            synchronized (script) {
+                endScript(folder);
+                orphaned.countDown();
+                script.stop();
+            }
+        });
         signal.start();
+        orphaned.await();
         while (signal.isAlive() && signal.getState() != Thread.State.TIMED_WAITING) {
             Thread.sleep(10);
         }
@@ -82,7 +93,8 @@ class OwnerProcessTest {
 
     @Test
     void withoutASignalAScriptCanLeaveADaemon(@TempDir Path folder) throws Exception {
-        OwnerProcess script = startOrphan(folder);
+        OwnerProcess script = startJob(folder);
+        endScript(folder);
 
         script.onExit().get();
         script.stop(); // The shutdown hook also runs after a normal exit.
@@ -93,16 +105,28 @@ class OwnerProcessTest {
         }
     }
 
-    private static OwnerProcess startOrphan(Path folder) throws Exception {
+    private static void endScript(Path folder) {
+        assertThat(folder.resolve("started").toFile().delete()).isTrue();
+        while (!Files.exists(folder.resolve("orphaned"))) {
+            LockSupport.parkNanos(10_000_000);
+        }
+    }
+
+    private static OwnerProcess startJob(Path folder) throws Exception {
         Files.writeString(folder.resolve("job"), """
-                sleep 1.5
+                : > started
+                while [ -f started ]; do sleep 0.1; done
                 kill $PPID
                 while kill -0 $PPID; do sleep 0.01; done
-                : > started
+                : > orphaned
                 while [ ! -f proceed ] && [ -f job ]; do sleep 0.1; done
                 : > finished
                 """);
-        return start(folder, "");
+        OwnerProcess script = start(folder, "");
+        while (script.recent.isEmpty()) {
+            Thread.sleep(10);
+        }
+        return script;
     }
 
     private static OwnerProcess start(Path folder, String trap) throws InterruptedException {
