@@ -151,15 +151,20 @@ final class CoordinationAutoConfiguration {
     }
 
     @Bean
-    CoordinationMeters jangadaCoordinationMetrics(Coordination coordination, BeanFactory beans) {
+    CoordinationMeters jangadaCoordinationMetrics(Coordination coordination, LateNode late, BeanFactory beans) {
         return new CoordinationMeters(
-                coordination, !beans.containsBean("jangadaMetrics") && !beans.containsBean("jangadaHostMetrics"));
+                coordination, late, !beans.containsBean("jangadaMetrics") && !beans.containsBean("jangadaHostMetrics"));
     }
 
     @Bean
     @ConditionalOnProperty(NodeLiveness.PROPERTY)
-    NodeLiveness jangadaCoordinationLiveness(Coordination coordination) {
-        return new NodeLiveness(coordination.node());
+    NodeLiveness jangadaCoordinationLiveness(LateNode node) {
+        return new NodeLiveness(node.found);
+    }
+
+    @Bean
+    LateNode jangadaCoordinationNode(Coordination coordination) {
+        return new LateNode(coordination::node);
     }
 
     /** An instance without a lease gets no locks. A member also reports the problems of its node. */

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.ToDoubleFunction;
 
 /** The meters of a {@link Coordination}, and of its node if it is a member. */
@@ -15,12 +15,12 @@ final class CoordinationMeters implements MeterBinder, AutoCloseable {
     private static final String PREFIX = "jangada.coordination.";
 
     private final Coordination coordination;
-    private final Optional<JangadaMetrics> ofNode;
+    private final CompletableFuture<JangadaMetrics> ofNode;
 
     /** @param withNode false if the meters {@code jangada.*} are those of a node of the application */
-    CoordinationMeters(Coordination coordination, boolean withNode) {
+    CoordinationMeters(Coordination coordination, LateNode node, boolean withNode) {
         this.coordination = coordination;
-        this.ofNode = coordination.node().filter(node -> withNode).map(JangadaMetrics::new);
+        this.ofNode = withNode ? node.found.thenApply(JangadaMetrics::new) : new CompletableFuture<>();
     }
 
     @Override
@@ -31,7 +31,7 @@ final class CoordinationMeters implements MeterBinder, AutoCloseable {
         counter(registry, "acquisitions", "Claims that were granted", CoordinationStatus::acquisitions);
         counter(registry, "losses", "Claims that ended with a lease", CoordinationStatus::losses);
         counter(registry, "renewals", "Renewals of the lease that were sent", CoordinationStatus::renewals);
-        ofNode.ifPresent(metrics -> metrics.bindTo(registry));
+        ofNode.thenAccept(metrics -> metrics.bindTo(registry));
     }
 
     private void gauge(MeterRegistry registry, String name, String text, ToDoubleFunction<CoordinationStatus> value) {
@@ -48,6 +48,6 @@ final class CoordinationMeters implements MeterBinder, AutoCloseable {
 
     @Override
     public void close() {
-        ofNode.ifPresent(JangadaMetrics::close);
+        ofNode.thenAccept(JangadaMetrics::close);
     }
 }

@@ -10,7 +10,7 @@ import io.jangada.micrometer.HostMetrics;
 import io.jangada.micrometer.JangadaMetrics;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -128,6 +128,6 @@ public final class JangadaAutoConfiguration {
     @ConditionalOnSingleCandidate(RaftNode.class)
     @ConditionalOnProperty(NodeLiveness.PROPERTY)
     NodeLiveness jangadaLiveness(RaftNode<?> node) {
-        return new NodeLiveness(Optional.of(node));
+        return new NodeLiveness(CompletableFuture.completedFuture(node));
     }
 }

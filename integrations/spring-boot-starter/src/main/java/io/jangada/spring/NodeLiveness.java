@@ -2,19 +2,19 @@ package io.jangada.spring;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 
 /** Fails the liveness probe when the node fails. It begins after the start, at whose end Spring resets that state. */
-record NodeLiveness(Optional<RaftNode<?>> node) implements ApplicationListener<ApplicationReadyEvent> {
+record NodeLiveness(CompletableFuture<RaftNode<?>> node) implements ApplicationListener<ApplicationReadyEvent> {
     static final String PROPERTY = "management.health.jangada.liveness";
 
     @Override
     public void onApplicationEvent(ApplicationReadyEvent ready) {
-        node.ifPresent(running -> running.onStatusChange(status -> {
+        node.thenAccept(running -> running.onStatusChange(status -> {
             if (status.health() == NodeStatus.Health.FAILED) {
                 AvailabilityChangeEvent.publish(ready.getApplicationContext(), LivenessState.BROKEN);
             }

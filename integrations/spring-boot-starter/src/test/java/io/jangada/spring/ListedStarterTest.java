@@ -10,7 +10,9 @@ import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
 import io.jangada.ports.FreePorts;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
@@ -187,6 +189,24 @@ class ListedStarterTest {
                 assertThat(running.getBean(RaftNode.class).newestSnapshot().isPresent())
                         .isEqualTo(run == 2);
                 assertThat(running.containsBean("jangadaHealthIndicator")).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void theMetersIncludeANodeThatStartsLate() throws Exception {
+        AtomicBoolean resolves = new AtomicBoolean();
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        try (var running = coordinated(first, first).run()) {
+            Coordination coordination = running.getBean(Coordination.class);
+            try (LateNode late = new LateNode(() -> coordination.node().filter(node -> resolves.get()));
+                    CoordinationMeters meters = new CoordinationMeters(coordination, late, true)) {
+                meters.bindTo(registry);
+                assertThat(registry.find("jangada.diverged").meter()).isNull();
+                resolves.set(true);
+                while (registry.find("jangada.diverged").meter() == null) {
+                    Thread.sleep(10);
+                }
             }
         }
     }
