@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,8 @@ final class EventDelivery {
 
     /** The thread that runs the listener at the moment, or null. */
     volatile @Nullable Thread caller;
+
+    volatile BooleanSupplier permitted = () -> true;
 
     private final ObjectMember<?> member;
     private final OutboxListener<Object> listener;
@@ -70,7 +73,7 @@ final class EventDelivery {
                     .thenComposeAsync(batch -> deliver(batch, term), executor);
             round.whenCompleteAsync(
                     (done, failure) -> {
-                        long pauseNanos = failure == null && failures == 0
+                        long pauseNanos = failure == null && failures == 0 && done != null
                                 ? 0
                                 : MIN_PAUSE_NANOS << Math.min(failures, MAX_DOUBLINGS);
                         member.clock.after(pauseNanos, () -> {
@@ -105,6 +108,9 @@ final class EventDelivery {
     private boolean call(long id, byte[] event) {
         caller = Thread.currentThread();
         try {
+            if (!permitted.getAsBoolean()) {
+                return false;
+            }
             listener.onEvent(
                     id,
                     requireNonNull(

@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of a replicated object.
@@ -23,14 +25,15 @@ import org.jspecify.annotations.Nullable;
  * those, so members with different releases agree. A member stops if it does not know an enabled line.
  */
 final class ObjectMachine<S> implements StateMachine<byte[]> {
+    private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
     private static final byte[] DONE = RequestCodec.ofText(ObjectReplies.RESULT, "null");
 
     final ObjectModel<S> model;
     final EventBacklog events = new EventBacklog();
     final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(this, ResultCodec.BYTES);
 
-    /** Completes directly after the start of the node. */
-    final CompletableFuture<Long> lastIndexAtStart = new CompletableFuture<>();
+    /** The end of the log at the start of an only voter, and otherwise 0. Completes directly after that start. */
+    final CompletableFuture<Long> replaysAloneTo = new CompletableFuture<>();
 
     /** Empty in a new group. Each change and each restore stores another object. */
     volatile Set<String> enabled = Set.of();
@@ -45,6 +48,7 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
     volatile @Nullable Thread caller;
 
     S state;
+    private long doubtfulFailures;
     private CheckBudget commandChecks = new CheckBudget();
     private final CheckBudget queryChecks = new CheckBudget();
 
@@ -156,12 +160,18 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
     }
 
     /**
-     * Stops a new release that fails on its own old log, in the way that an empty added field causes. Later entries are
-     * left to the comparison of replicas, because one bad command must not stop a running group.
+     * Reports a failure that an empty added field may have caused. The previous release may have failed too, so a
+     * member stops only if no comparison of replicas can decide that.
      */
     private void requireSameReplay(Throwable why, long index) {
-        boolean suspicious = why instanceof NullPointerException || why instanceof UnstorableException;
-        if (suspicious && enabled.size() < model.schema.size() && index <= lastIndexAtStart.join()) {
+        if (!(why instanceof NullPointerException || why instanceof UnstorableException)
+                || enabled.size() == model.schema.size()) {
+            return;
+        } else if (Long.bitCount(++doubtfulFailures) == 1) {
+            LOG.warn(
+                    "Entry {} fails during an upgrade. If an added field is the cause, its effect is lost", index, why);
+        }
+        if (index <= replaysAloneTo.join()) {
             throw new IllegalStateException(
                     "A command of the previous release fails in this one, so its effect can be lost."
                             + " Skip no entry. Accept null in added fields, or run the previous release "

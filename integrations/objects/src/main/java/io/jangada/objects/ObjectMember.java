@@ -2,6 +2,7 @@ package io.jangada.objects;
 
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
+import io.jangada.core.RaftStatus;
 import io.jangada.objects.json.JsonOut;
 import io.jangada.objects.json.Shapes;
 import io.jangada.objects.json.UnstorableException;
@@ -46,7 +47,8 @@ final class ObjectMember<S> {
         this.callerSession = new SessionKeeper(gated, options, clock);
         this.delivery = new EventDelivery(this, listener, listenerThread);
         machine.snapshotSoon = node::takeSnapshot;
-        machine.lastIndexAtStart.complete(node.status().raft().lastIndex());
+        RaftStatus status = node.status().raft();
+        machine.replaysAloneTo.complete(status.currentMembership().voters().size() == 1 ? status.lastIndex() : 0);
     }
 
     void start() {

@@ -33,6 +33,7 @@ final class ObjectModel<S> {
     /** A positive checksum of the schema. */
     final int version;
 
+    private final SchemaWalk classes;
     private final ValueShape state;
     private final byte[] initialState;
 
@@ -48,7 +49,8 @@ final class ObjectModel<S> {
         this.commands = commandCodec.register(commands, first.getClass());
         this.queries = queryCodec.register(queries, first.getClass());
         this.events = shapes.choice("event", events);
-        this.schema = SchemaWalk.of(state, this.commands, this.events);
+        this.classes = SchemaWalk.of(state, this.commands, this.events);
+        this.schema = classes.lines();
         this.initialState = write(first, schema, MAX_STATE_BYTES);
         if (first == second || !Arrays.equals(initialState, write(second, schema, MAX_STATE_BYTES))) {
             throw new IllegalArgumentException(
@@ -86,7 +88,7 @@ final class ObjectModel<S> {
         return schema.stream().filter(filter(enabled).negate()).toList();
     }
 
-    /** Returns the lines of a stored schema, if this release knows all of them. */
+    /** Returns the lines of a stored schema, if this release can continue from it. */
     Set<String> parseSchema(String text) {
         Set<String> lines = new LinkedHashSet<>(text.lines().toList());
         List<String> missing =
@@ -96,6 +98,7 @@ final class ObjectModel<S> {
                     + " Run a release that has them, and skip no entry. After a rename, add "
                     + "@StoredName with the original name");
         }
+        classes.requireAddableTo(lines);
         return lines;
     }
 }

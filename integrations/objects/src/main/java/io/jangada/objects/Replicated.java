@@ -28,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -185,6 +186,7 @@ public final class Replicated<S> implements AutoCloseable {
         private OutboxListener<Object> listeners = (id, event) -> {};
         private Consumer<Jangada<?>> nodeSettings = node -> {};
         private Consumer<RemoteServer.Builder<?>> serverSettings = server -> {};
+        private BooleanSupplier delivers = () -> true;
         private SessionOptions options = ObjectMember.OPTIONS;
         private @Nullable String clientAddress;
 
@@ -215,6 +217,17 @@ public final class Replicated<S> implements AutoCloseable {
                     listener.onEvent(id, type.cast(event));
                 }
             };
+            return this;
+        }
+
+        /**
+         * Makes events wait while a condition is false, for example until the program has started. The thread of the
+         * listener tests it before each event. All such conditions must hold.
+         */
+        public Builder<S> deliverEventsWhile(BooleanSupplier condition) {
+            requireNonNull(condition, "condition");
+            BooleanSupplier earlier = delivers;
+            delivers = () -> earlier.getAsBoolean() && condition.getAsBoolean();
             return this;
         }
 
@@ -273,6 +286,7 @@ public final class Replicated<S> implements AutoCloseable {
                     serverSettings.accept(server);
                     started.server = server.queries(machine::query).start(clientAddress);
                 }
+                started.member.delivery.permitted = delivers;
                 started.member.start();
                 Runtime.getRuntime().addShutdownHook(started.atExit);
                 return started;

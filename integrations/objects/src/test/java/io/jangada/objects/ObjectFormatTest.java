@@ -13,9 +13,21 @@ import org.junit.jupiter.api.Test;
 
 /** Stored bytes, and releases that do not fit them. */
 final class ObjectFormatTest {
-    private static final String SCHEMA = "Order.at: Instant\nOrder.code: long\nOrder.order: int\nOrder.speed: Speed\n"
-            + "Place.order: int\nPlace.speed: Speed\nShop.orders: "
-            + "List<Order>\nSpeed.SLOW\ncommand Place\nevent Order\nstate Shop";
+    private static final String SCHEMA = """
+            Order.at: Instant
+            Order.code: long
+            Order.order: int
+            Order.speed: Speed
+            Place.order: int
+            Place.speed: Speed
+            Shop.orders: List<Order>
+            Speed.SLOW
+            class Order
+            class Place
+            class Shop
+            command Place
+            event Order
+            state Shop""";
     private static final String PLACE = "1C[\"Place\",{\"order\":7,\"speed\":\"SLOW\"}]";
     private static final String ORDER =
             "{\"at\":\"1970-01-01T00:00:00Z\",\"code\":-9041136658968994691,\"order\":7,\"speed\":\"SLOW\"}";

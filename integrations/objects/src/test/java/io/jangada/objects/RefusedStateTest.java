@@ -140,13 +140,35 @@ final class RefusedStateTest {
         }
     }
 
-    record Stock(Item item) {}
+    record Stock(Item item, int limit) {}
+
+    static final class Aliased {
+        final List<String> names = new ArrayList<>();
+        final List<List<String>> groups = List.of(names);
+    }
+
+    sealed interface Payment {}
+
+    record Cash() implements Payment {}
+
+    record Payments(List<Payment> all) {}
+
+    private static void refusedAfter(String earlierSchema, Supplier<?> state, String message) {
+        assertThatThrownBy(() -> Replicated.builder(state).model().parseSchema(earlierSchema))
+                .hasMessageContaining(message);
+    }
 
     @Test
-    void anAddedCollectionWhoseClassIsUnknown() {
+    void changesThatOldObjectsCannotFollowAreRefusedWithoutSuchAnObject() {
+        refusedAfter("class Item", () -> new Stock(new Item(1), 1), "Item.offers: old objects");
+        refusedAfter("class Aliased\nAliased.names: List<String>", Aliased::new, "Aliased.groups: its initial value");
+        refusedAfter("class Payment", () -> new Payments(List.of()), "[class Payment]");
+    }
+
+    @Test
+    void aStateThatIsARecordGetsAddedFieldsFromItsSupplier() {
         ObjectModel<Stock> model =
-                Replicated.builder(() -> new Stock(new Item(1))).model();
-        assertThatThrownBy(() -> model.read("{\"item\":{}}".getBytes(StandardCharsets.UTF_8)))
-                .hasMessageContaining("Stock.item.offers: old objects");
+                Replicated.builder(() -> new Stock(new Item(1), 100)).model();
+        assertThat(model.read("{}".getBytes(StandardCharsets.UTF_8)).limit).isEqualTo(100);
     }
 }

@@ -112,7 +112,7 @@ final class Releases {
     /** Each tenth order fails after its changes. */
     private static int position(int order, List<?> orders) {
         if (order % 10 == 0) {
-            throw new IllegalStateException("late " + order);
+            throw new NullPointerException("late " + order);
         }
         return orders.size() - 1;
     }

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -173,6 +174,18 @@ final class ReplicatedTest {
             released.complete(board);
             assertThat(held.get()).isEqualTo(9);
             delivered.await();
+        }
+    }
+
+    @Test
+    void eventsWaitForTheirCondition() throws Exception {
+        AtomicInteger tests = new AtomicInteger();
+        CompletableFuture<Integer> delivered = new CompletableFuture<>();
+        builder.deliverEventsWhile(() -> tests.incrementAndGet() > 2)
+                .onEvent(String.class, (id, event) -> delivered.complete(tests.get()));
+        try (Replicated<Board> board = builder.start()) {
+            board.execute(new Count(1)).get();
+            assertThat(delivered.get()).isEqualTo(3);
         }
     }
 

@@ -12,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 
 /** Starts a {@link Replicated} object for the builder bean of an application, and makes its node a bean. */
@@ -19,6 +20,31 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(Replicated.class)
 @ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
 final class ObjectAutoConfiguration {
+    /** Runs while all other beans do. Outside that time, Spring drops the events that a listener publishes. */
+    static final class EventPhase implements SmartLifecycle {
+        private volatile boolean running;
+
+        @Override
+        public void start() {
+            running = true;
+        }
+
+        @Override
+        public void stop() {
+            running = false;
+        }
+
+        @Override
+        public boolean isRunning() {
+            return running;
+        }
+    }
+
+    @Bean
+    EventPhase jangadaEventPhase() {
+        return new EventPhase();
+    }
+
     @Bean
     @ConditionalOnBean(Replicated.Builder.class)
     @ConditionalOnMissingBean(Replicated.class)
@@ -27,9 +53,11 @@ final class ObjectAutoConfiguration {
             JangadaProperties properties,
             GroupProperties listed,
             ObjectProvider<JangadaCustomizer> customizers,
+            EventPhase phase,
             BeanFactory beans)
             throws IOException {
-        return builder.node(node -> {
+        return builder.deliverEventsWhile(phase::isRunning)
+                .node(node -> {
                     new BuilderSettings(properties, listed, beans).applyTo(node);
                     customizers.orderedStream().forEach(customizer -> customizer.customize(node));
                 })

@@ -202,9 +202,9 @@ class ListedStarterTest {
             try (LateNode late = new LateNode(() -> coordination.node().filter(node -> resolves.get()));
                     CoordinationMeters meters = new CoordinationMeters(coordination, late, true)) {
                 meters.bindTo(registry);
-                assertThat(registry.find("jangada.diverged").meter()).isNull();
+                assertThat(registry.find("jangada.term").meter()).isNull();
                 resolves.set(true);
-                while (registry.find("jangada.diverged").meter() == null) {
+                while (registry.find("jangada.term").meter() == null) {
                     Thread.sleep(10);
                 }
             }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -52,6 +53,12 @@ final class EnumShape extends ValueShape {
     @Override
     void describe(SchemaWalk schema) {
         schema.claimName(this);
+        for (Field field : type.getDeclaredFields()) {
+            if (schema.inState && (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0) {
+                throw new UnstorableException("the fields of an enum are not stored. Make it final")
+                        .in("." + field.getName());
+            }
+        }
         byName.values().forEach(constant -> schema.lines.add(constant.line));
     }
 }

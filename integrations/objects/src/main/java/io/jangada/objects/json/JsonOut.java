@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +74,11 @@ public final class JsonOut {
                 anything, out.whole(anything, value, anything.name), 0, Mode.RESULT, ALL, out.runtimeShapes);
     }
 
-    static void probe(ValueShape shape, Object value) {
-        new JsonOut(Mode.STATE, ALL, Integer.MAX_VALUE).whole(shape, value, "");
+    /** Checks a part of a state, and returns its objects that can be shared. */
+    static Set<Object> mutableParts(ValueShape shape, @Nullable Object value) {
+        JsonOut out = new JsonOut(Mode.STATE, ALL, Integer.MAX_VALUE);
+        out.whole(shape, value, "");
+        return out.numbers.keySet();
     }
 
     private byte[] whole(ValueShape shape, @Nullable Object value, String path) {

@@ -36,13 +36,13 @@ final class ObjectFactory {
                 .filter(each -> Arrays.equals(each.getParameterTypes(), parameters) && each.trySetAccessible())
                 .findAny()
                 .orElse(null);
-        this.initializes = !type.isRecord() && (initial != null || constructor != null);
+        this.initializes = initial != null || (!type.isRecord() && constructor != null);
         Object singleton = initial == null ? singletonOf(type) : null;
         this.isSingleton = singleton != null;
         if (singleton != null) {
             this.blank = () -> singleton;
         } else if (type.isRecord()) {
-            this.blank = null;
+            this.blank = initial;
             opened(type.getDeclaredConstructor(parameters), type);
         } else {
             this.blank = initializes ? initial : new ObjenesisStd(false).getInstantiatorOf(type)::newInstance;
@@ -70,9 +70,14 @@ final class ObjectFactory {
         return member;
     }
 
+    /** Returns an instance without stored values. */
+    Object initial() {
+        return blank != null ? blank.get() : create();
+    }
+
     Object create(@Nullable Object... components) {
         try {
-            return blank != null ? blank.get() : requireNonNull(constructor).newInstance(components);
+            return requireNonNull(constructor).newInstance(components);
         } catch (ReflectiveOperationException e) {
             if (e.getCause() instanceof VirtualMachineError error) {
                 throw error;

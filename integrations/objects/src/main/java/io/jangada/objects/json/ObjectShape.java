@@ -108,19 +108,13 @@ final class ObjectShape extends ValueShape {
     }
 
     private Object newObject(@Nullable Object[] values, JsonOut.Mode mode) {
-        Object object = factory.create();
+        Object object = factory.initial();
         for (Part part : parts.values()) {
             if (factory.isSingleton) {
                 break;
             } else if (values[part.position] != ABSENT) {
                 part.set(object, values[part.position]);
             } else if (!factory.initializes || mode == JsonOut.Mode.COMMAND) {
-                if (mode == JsonOut.Mode.STATE && part.shape instanceof ContainerShape added && added.hasOpenOrder()) {
-                    throw new UnstorableException(
-                                    "old objects lack this collection, and its class is unknown. Declare that "
-                                            + "class, or add a constructor without parameters")
-                            .in(part.step());
-                }
                 part.set(object, part.shape.empty());
             }
         }
@@ -129,8 +123,11 @@ final class ObjectShape extends ValueShape {
 
     private Object newRecord(@Nullable Object[] values, JsonIn in) {
         @Nullable Object[] components = values.clone();
+        Object initial = factory.initializes ? factory.initial() : null;
         for (Part part : parts.values()) {
-            components[part.position] = values[part.position] == ABSENT ? part.shape.empty() : values[part.position];
+            if (values[part.position] == ABSENT) {
+                components[part.position] = initial == null ? part.shape.empty() : part.get(initial);
+            }
         }
         Object record = factory.create(components);
         for (Part part : parts.values()) {
@@ -160,17 +157,50 @@ final class ObjectShape extends ValueShape {
     @Override
     void describe(SchemaWalk schema) {
         schema.claimName(this);
+        schema.lines.add("class " + name);
         for (Part part : parts.values()) {
             schema.lines.add(part.line);
             schema.visit(part.shape, part.step());
         }
         if (schema.inState) {
+            schema.stateClasses.add(this);
             Stream.of(type.getDeclaredFields()).forEach(ObjectShape::refuseStaticCounter);
             if (factory.initializes) {
                 // The initializers show the classes of the collections before any command runs.
-                JsonOut.probe(this, factory.create());
+                Set<Object> unused = JsonOut.mutableParts(this, factory.initial());
             }
         }
+    }
+
+    void requireAddableTo(Set<String> earlier) {
+        for (Part added : parts.values()) {
+            if (earlier.contains(added.line) || !earlier.contains("class " + name)) {
+                continue;
+            }
+            if (!isRecord
+                    && !factory.initializes
+                    && added.shape instanceof ContainerShape open
+                    && open.hasOpenOrder()) {
+                throw new UnstorableException(
+                                "old objects lack this collection, and its class is unknown. Declare that "
+                                        + "class, or add a constructor without parameters")
+                        .in(name + added.step());
+            } else if (factory.initializes && sharesWithStoredField(added, earlier)) {
+                throw new UnstorableException(
+                                "its initial value refers to an older field, which a restore replaces. Set it"
+                                        + " in a command")
+                        .in(name + added.step());
+            }
+        }
+    }
+
+    private boolean sharesWithStoredField(Part added, Set<String> earlier) {
+        Object fresh = factory.initial();
+        Set<Object> own = JsonOut.mutableParts(added.shape, added.get(fresh));
+        return parts.values().stream()
+                .filter(part -> earlier.contains(part.line))
+                .flatMap(part -> JsonOut.mutableParts(part.shape, part.get(fresh)).stream())
+                .anyMatch(own::contains);
     }
 
     private static void refuseStaticCounter(Field field) {
