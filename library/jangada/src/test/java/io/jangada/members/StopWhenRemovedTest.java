@@ -1,7 +1,9 @@
-package io.jangada;
+package io.jangada.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.Jangada;
+import io.jangada.LocalNetwork;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.RaftNode;
