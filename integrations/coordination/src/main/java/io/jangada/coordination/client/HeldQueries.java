@@ -48,6 +48,16 @@ public final class HeldQueries extends ForwardingNode<SessionReply<GroupAnswer>>
         return node();
     }
 
+    /** Runs a task after each restore that starts a wait. Only a restore wakes a topic that no command has. */
+    void afterEachRestore(Runnable task) {
+        state.wakeups().next(task).thenRun(() -> {
+            afterEachRestore(task);
+            if (state.restoreWaitMillis() > 0) {
+                clock.after(1, task);
+            }
+        });
+    }
+
     /** Answers the bytes of a remote client, inside a read. */
     public byte[] answer(byte[] query) {
         try {

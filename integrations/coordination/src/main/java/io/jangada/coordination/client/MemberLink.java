@@ -23,6 +23,16 @@ public final class MemberLink implements GroupLink {
         this.node = node;
         this.times = times;
         this.clock = clock;
+        node.afterEachRestore(this::extendWait);
+    }
+
+    /** The wait in a backup can end before the next renewal. So this asks at once, until the wait is long enough. */
+    private void extendWait() {
+        query(new GroupRequest.GetNewGroupWait(), times.requestTimeout()).thenAccept(answer -> {
+            if (answer.status() == GroupAnswer.Status.REFUSED) {
+                clock.after(ClientTimes.RETRY_NANOS, this::extendWait);
+            }
+        });
     }
 
     private synchronized CompletableFuture<Session<GroupAnswer>> session() {

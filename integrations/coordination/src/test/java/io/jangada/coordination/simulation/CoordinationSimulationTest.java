@@ -215,25 +215,52 @@ final class CoordinationSimulationTest {
         assertThat(held.isValid()).as("two holders").isFalse();
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void aRestoreWaitsForAnUnreachableHolderThatTheBackupLacks(long seed) throws IOException {
-        VirtualGroup group = new VirtualGroup(seed);
-        List<VirtualInstance> instances = start(group);
+    private static InputStream backUp(VirtualGroup group) throws IOException {
         VirtualGroup.Member leader = group.leader().orElseThrow();
         CompletableFuture<SnapshotMeta> taken = leader.local.takeSnapshot();
         run(group, SECOND);
-        InputStream backup;
         try (InputStream exported = PortableSnapshot.export(leader.snapshots, taken.join())) {
-            backup = new ByteArrayInputStream(exported.readAllBytes());
+            return new ByteArrayInputStream(exported.readAllBytes());
         }
-        Claim held = holdWithLongLease(group);
-        group.isolated.add(4);
+    }
+
+    private static void restore(VirtualGroup group, InputStream backup) {
+        VirtualGroup.Member leader = group.leader().orElseThrow();
         CompletableFuture<?> restored = leader.local
                 .restore(PortableSnapshot.asBackup(backup), Runnable::run, Duration.ofSeconds(3))
                 .future();
         run(group, 5 * SECOND);
         assertThat(restored).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void aClientWithAShortLeaseDoesNotEndTheWaitAfterARestore(long seed) throws IOException {
+        VirtualGroup group = new VirtualGroup(seed);
+        for (int number = 1; number <= 3; number++) {
+            group.start(number, new VirtualProcess(group.time, 1, true));
+        }
+        ClientTimes times = new ClientTimes(Duration.ofSeconds(1), DEFAULT.requestTimeout(), Duration.ZERO);
+        VirtualInstance remote = new VirtualInstance(group, 5, new VirtualProcess(group.time, 1, true), times, ledger);
+        run(group, 5 * SECOND);
+        InputStream backup = backUp(group);
+        group.lose();
+        start(group);
+        Claim held = holdWithLongLease(group);
+        group.isolated.add(4);
+        restore(group, backup);
+        assertLockMovesAfterItsLoss(group, held, remote);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aRestoreWaitsForAnUnreachableHolderThatTheBackupLacks(long seed) throws IOException {
+        VirtualGroup group = new VirtualGroup(seed);
+        List<VirtualInstance> instances = start(group);
+        InputStream backup = backUp(group);
+        Claim held = holdWithLongLease(group);
+        group.isolated.add(4);
+        restore(group, backup);
         assertThat(instances).allMatch(instance -> instance.client.figures().problem() == null);
         assertLockMovesAfterItsLoss(group, held, instances.get(0));
     }
