@@ -132,6 +132,14 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
             try {
                 S unused = restoredCopy();
             } catch (UnstorableException e) {
+                if (e.isUnknown()) {
+                    throw new IllegalStateException(
+                            "The " + name
+                                    + " stores a value that the previous release does not. Skip no entry. Roll "
+                                    + "back, and use that value only in a new command. "
+                                    + e.getMessage(),
+                            e);
+                }
                 requireSameReplay(e, run.index);
                 commandChecks.refused(name);
                 state = before;
@@ -239,7 +247,7 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
 
     @Override
     public Optional<StateSnapshot> stateForDigest() {
-        return Optional.of(new ObjectSnapshot(enabled, events, null, storedState(), any -> {}));
+        return Optional.of(new ObjectSnapshot(enabled, events, null, model.hash(state, enabled), any -> {}));
     }
 
     /** A group without a schema has executed no command, and its members may still have different classes. */

@@ -8,6 +8,7 @@ import io.jangada.objects.json.JsonOut;
 import io.jangada.objects.json.SchemaWalk;
 import io.jangada.objects.json.Shapes;
 import io.jangada.objects.json.ValueShape;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -72,6 +73,12 @@ final class ObjectModel<S> {
 
     byte[] write(S value, Set<String> enabled, int maxBytes) {
         return JsonOut.write(state, value, JsonOut.Mode.STATE, filter(enabled), maxBytes);
+    }
+
+    byte[] hash(S value, Set<String> enabled) {
+        return ByteBuffer.allocate(Long.BYTES)
+                .putLong(JsonOut.hash(state, value, filter(enabled), MAX_STATE_BYTES))
+                .array();
     }
 
     S read(byte[] bytes) {

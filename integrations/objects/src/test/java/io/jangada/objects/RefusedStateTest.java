@@ -89,6 +89,7 @@ final class RefusedStateTest {
         refused(() -> new Untyped(Map.of()), "Untyped.values: java.lang.Object");
         refused(Cached::new, "Cached.sum: a transient");
         refused(Numbered::new, "Numbered.next: a static");
+        refused(() -> new Registered(Registry.INSTANCE), "Registered.registry.NAMES: a static");
         refused(Linked::new, "cycle");
         refused(() -> new Doubled(1), "Doubled.cents: the constructor changes");
     }
@@ -147,6 +148,19 @@ final class RefusedStateTest {
         final List<List<String>> groups = List.of(names);
     }
 
+    static final class Ticket {
+        final UUID token = UUID.randomUUID();
+    }
+
+    record Tickets(List<Ticket> all) {}
+
+    static final class Registry {
+        static final Registry INSTANCE = new Registry();
+        static final List<String> NAMES = new ArrayList<>();
+    }
+
+    record Registered(Registry registry) {}
+
     sealed interface Payment {}
 
     record Cash() implements Payment {}
@@ -162,6 +176,7 @@ final class RefusedStateTest {
     void changesThatOldObjectsCannotFollowAreRefusedWithoutSuchAnObject() {
         refusedAfter("class Item", () -> new Stock(new Item(1), 1), "Item.offers: old objects");
         refusedAfter("class Aliased\nAliased.names: List<String>", Aliased::new, "Aliased.groups: its initial value");
+        refusedAfter("class Ticket", () -> new Tickets(List.of()), "Ticket.token: its initial value");
         refusedAfter("class Payment", () -> new Payments(List.of()), "[class Payment]");
     }
 

@@ -19,6 +19,9 @@ final class ArrayShape extends ValueShape {
         out.identities += length > 0 ? 1 : 0;
         if (value instanceof byte[] bytes) {
             out.json.writeBinary(bytes);
+            for (int i = 0; out.mode == JsonOut.Mode.STATE && i < length; i++) {
+                out.addToHash(bytes[i]);
+            }
             return;
         }
         out.json.writeStartArray();

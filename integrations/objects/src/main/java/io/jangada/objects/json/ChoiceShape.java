@@ -55,7 +55,7 @@ public final class ChoiceShape extends ValueShape {
             throw UnstorableException.unknown(option.line);
         }
         out.json.writeStartArray();
-        out.json.writeString(option.name);
+        out.writeString(option.name);
         try {
             out.write(option.shape, value);
         } catch (UnstorableException e) {

@@ -1,7 +1,6 @@
 package io.jangada.objects.json;
 
 import java.io.IOException;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -62,7 +61,7 @@ final class ContainerShape extends ValueShape {
         ContainerKind kind = kindOf(value, out.mode);
         out.identities += kind.isMutable() ? 1 : 0;
         out.json.writeStartArray();
-        out.json.writeString(kind.name());
+        out.writeString(kind.name());
         int position = 0;
         Object key = null;
         for (Object item : ContainerKind.itemsOf(value)) {
@@ -139,6 +138,6 @@ final class ContainerShape extends ValueShape {
 
     /** Returns whether the declared type leaves the order of the elements open. */
     boolean hasOpenOrder() {
-        return List.of(Collection.class, Set.class, Map.class, Queue.class).contains(type);
+        return fits(ContainerKind.TREE_SET) || fits(ContainerKind.TREE_MAP) || fits(ContainerKind.HEAP);
     }
 }

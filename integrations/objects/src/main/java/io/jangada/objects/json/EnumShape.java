@@ -38,7 +38,7 @@ final class EnumShape extends ValueShape {
         if (!out.schema.test(constant.line)) {
             throw UnstorableException.unknown(constant.line);
         }
-        out.json.writeString(constant.name);
+        out.writeString(constant.name);
     }
 
     @Override

@@ -33,6 +33,8 @@ public final class JsonOut {
         RESULT
     }
 
+    private record Written(int number, long hash) {}
+
     final JsonGenerator json;
     final Mode mode;
     final Predicate<String> schema;
@@ -42,10 +44,13 @@ public final class JsonOut {
     long identities;
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    private final IdentityHashMap<Object, Integer> numbers = new IdentityHashMap<>(2);
+    private final IdentityHashMap<Object, Written> numbers = new IdentityHashMap<>(2);
     private final int maxBytes;
     private int nextNumber;
     private int depth;
+
+    /** The hash of the current value so far. */
+    private long hash;
 
     private JsonOut(Mode mode, Predicate<String> schema, int maxBytes) {
         this.mode = mode;
@@ -62,6 +67,31 @@ public final class JsonOut {
     public static byte[] write(
             ValueShape shape, @Nullable Object value, Mode mode, Predicate<String> schema, int maxBytes) {
         return new JsonOut(mode, schema, maxBytes).whole(shape, value, shape.rootPath());
+    }
+
+    /**
+     * Returns a hash of a state that ignores sharing, because a restored state does not share the constants of its
+     * program.
+     */
+    public static long hash(ValueShape shape, Object state, Predicate<String> schema, int maxBytes) {
+        JsonOut out = new JsonOut(Mode.STATE, schema, maxBytes);
+        out.whole(shape, state, shape.rootPath());
+        return out.hash;
+    }
+
+    private static long mixed(long hash, long part) {
+        return Long.rotateLeft(hash * 0x9E3779B97F4A7C15L, 29) + part;
+    }
+
+    void addToHash(long part) {
+        hash = mixed(hash, part);
+    }
+
+    void writeString(String text) throws IOException {
+        json.writeString(text);
+        for (int i = 0; mode == Mode.STATE && i < text.length(); i++) {
+            addToHash(text.charAt(i));
+        }
     }
 
     /** Returns a deep copy. */
@@ -94,7 +124,9 @@ public final class JsonOut {
 
     void write(ValueShape shape, @Nullable Object value) throws IOException {
         boolean numbered = mode != Mode.RESULT && shape.isNumbered();
-        Integer earlier = numbered ? numbers.get(value) : null;
+        Written earlier = numbered ? numbers.get(value) : null;
+        long outer = hash;
+        hash = value == null ? 0 : 1;
         if (++depth > MAX_DEPTH) {
             throw tooDeep();
         } else if (value == null) {
@@ -103,10 +135,12 @@ public final class JsonOut {
             writeNew(shape, value, numbered);
         } else if (mode == Mode.STATE) {
             identities++;
-            json.writeNumber(earlier);
+            json.writeNumber(earlier.number);
+            hash = earlier.hash;
         } else {
             throw new UnstorableException("another field has the same mutable object. Pass a copy, or an id");
         }
+        hash = mixed(outer, hash);
         depth--;
         if (bytes.size() + json.getOutputBuffered() > maxBytes) {
             throw new UnstorableException("the whole value has more than " + maxBytes + " bytes. Use a smaller one");
@@ -123,7 +157,7 @@ public final class JsonOut {
             throw new UnstorableException("writing it throws " + e, e);
         }
         if (numbered && identities != before) {
-            numbers.put(value, nextNumber);
+            numbers.put(value, new Written(nextNumber, hash));
         }
         // Immutable values count too, so that the numbers stay valid if a later version makes their class mutable.
         nextNumber += numbered ? 1 : 0;

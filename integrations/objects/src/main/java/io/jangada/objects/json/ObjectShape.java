@@ -164,7 +164,7 @@ final class ObjectShape extends ValueShape {
         }
         if (schema.inState) {
             schema.stateClasses.add(this);
-            Stream.of(type.getDeclaredFields()).forEach(ObjectShape::refuseStaticCounter);
+            Stream.of(type.getDeclaredFields()).forEach(this::refuseStaticVariable);
             if (factory.initializes) {
                 // The initializers show the classes of the collections before any command runs.
                 Set<Object> unused = JsonOut.mutableParts(this, factory.initial());
@@ -181,9 +181,11 @@ final class ObjectShape extends ValueShape {
                     && !factory.initializes
                     && added.shape instanceof ContainerShape open
                     && open.hasOpenOrder()) {
-                throw new UnstorableException(
-                                "old objects lack this collection, and its class is unknown. Declare that "
-                                        + "class, or add a constructor without parameters")
+                throw new UnstorableException("old objects lack this collection, and its order is unknown. Add a "
+                                + "constructor without parameters")
+                        .in(name + added.step());
+            } else if (factory.initializes && !Arrays.equals(initialBytes(added), initialBytes(added))) {
+                throw new UnstorableException("its initial value would differ on each member. Set it in a command")
                         .in(name + added.step());
             } else if (factory.initializes && sharesWithStoredField(added, earlier)) {
                 throw new UnstorableException(
@@ -192,6 +194,11 @@ final class ObjectShape extends ValueShape {
                         .in(name + added.step());
             }
         }
+    }
+
+    private byte[] initialBytes(Part part) {
+        return JsonOut.write(
+                part.shape, part.get(factory.initial()), JsonOut.Mode.STATE, JsonOut.ALL, Integer.MAX_VALUE);
     }
 
     private boolean sharesWithStoredField(Part added, Set<String> earlier) {
@@ -203,12 +210,14 @@ final class ObjectShape extends ValueShape {
                 .anyMatch(own::contains);
     }
 
-    private static void refuseStaticCounter(Field field) {
-        Class<?> type = field.getType();
-        boolean counts = type == AtomicLong.class
-                || type == AtomicInteger.class
-                || (type.isPrimitive() && !Modifier.isFinal(field.getModifiers()));
-        if (counts && Modifier.isStatic(field.getModifiers()) && !field.isSynthetic()) {
+    /** The properties of a Kotlin {@code object} are static too. */
+    private void refuseStaticVariable(Field field) {
+        Class<?> content = field.getType();
+        boolean isValue = content == type || content.isEnum() || ScalarShape.of(content) != null;
+        boolean varies = Modifier.isFinal(field.getModifiers())
+                ? content == AtomicLong.class || content == AtomicInteger.class || (factory.isSingleton && !isValue)
+                : content.isPrimitive() || factory.isSingleton;
+        if (varies && Modifier.isStatic(field.getModifiers()) && !field.isSynthetic()) {
             throw new UnstorableException(
                             "a static variable is not replicated. Make it a constant, or a field of the state")
                     .in("." + field.getName());

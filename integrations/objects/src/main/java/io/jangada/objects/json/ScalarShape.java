@@ -96,13 +96,15 @@ final class ScalarShape extends ValueShape {
             throw new UnstorableException("it holds a " + value.getClass().getName() + ". Store a " + name);
         } else if (value instanceof Long || value instanceof Integer) {
             out.json.writeNumber(((Number) value).longValue());
+            out.addToHash(((Number) value).longValue());
         } else if (value instanceof Boolean flag) {
             out.json.writeBoolean(flag);
+            out.addToHash(flag ? 1 : 0);
         } else if (value instanceof Double || value instanceof Float) {
             // Java 19 has changed the decimal form, so members would have different digests.
-            out.json.writeString(Double.toHexString(((Number) value).doubleValue()));
+            out.writeString(Double.toHexString(((Number) value).doubleValue()));
         } else {
-            out.json.writeString(limited(value.toString()));
+            out.writeString(limited(value.toString()));
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -272,5 +273,22 @@ final class RoundTripTest {
                 .forEach((json, message) -> assertThatThrownBy(() -> JsonIn.read(
                                 shape, json.getBytes(StandardCharsets.UTF_8), 0, JsonOut.Mode.COMMAND, JsonOut.ALL))
                         .hasMessageContaining(message));
+    }
+
+    @Test
+    void aHashDependsOnTheContentButNotOnSharing() {
+        Map<Long, String> contents = new HashMap<>();
+        for (int seed = 0; seed < Seeds.count(2_000); seed++) {
+            byte[] unshared = write(tree(seed), JsonOut.Mode.RESULT);
+            Object copy = requireNonNull(JsonIn.read(shape, unshared, 0, JsonOut.Mode.RESULT, JsonOut.ALL));
+            long hash = JsonOut.hash(shape, tree(seed), JsonOut.ALL, Integer.MAX_VALUE);
+            String content = new String(unshared, StandardCharsets.UTF_8);
+            assertThat(JsonOut.hash(shape, copy, JsonOut.ALL, Integer.MAX_VALUE))
+                    .as("seed %d", seed)
+                    .isEqualTo(hash);
+            assertThat(contents.computeIfAbsent(hash, any -> content))
+                    .as("seed %d", seed)
+                    .isEqualTo(content);
+        }
     }
 }
