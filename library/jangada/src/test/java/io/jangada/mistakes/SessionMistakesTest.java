@@ -90,7 +90,7 @@ class SessionMistakesTest {
     @Test
     void aLogWithRefusedCommandsStillOpens() throws IOException {
         // Without validation, as up to release 0.5.0.
-        RaftNode<SessionReply<String>> old = nodes.restart(wrap(new Text())::apply);
+        RaftNode<SessionReply<String>> old = nodes.restart(hidden());
         assertThat(old.propose(bytes("first")).join()).isInstanceOf(SessionReply.Refused.class);
         open(old).submit(bytes("a")).join();
         old.propose(bytes("last")).join();
@@ -104,7 +104,8 @@ class SessionMistakesTest {
 
     /** Returns sessions inside a wrapper that passes on only the commands. */
     private static StateMachine<SessionReply<String>> hidden() {
-        return wrap(new Text())::apply;
+        var sessions = wrap(new Text());
+        return (index, term, command) -> sessions.apply(index, term, command);
     }
 
     @ParameterizedTest

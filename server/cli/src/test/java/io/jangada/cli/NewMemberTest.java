@@ -26,7 +26,7 @@ class NewMemberTest {
         int base = FreePorts.takeRange(8);
         String option = "--listen-client-urls http://127.0.0.1:";
         try (TestCluster cluster = new TestCluster(folder, 1);
-                ServerSocket program = new ServerSocket(base, 1, InetAddress.getByName("127.0.0.1"))) {
+                ServerSocket program = new ServerSocket(base, 1, InetAddress.getLoopbackAddress())) {
             assertThat(member(cluster, "add n2 --learner", program.getLocalPort() + 1))
                     .contains(option + (base + 2));
             assertThat(member(cluster, "add n3 --learner", base + 3)).contains(option + (base + 4));

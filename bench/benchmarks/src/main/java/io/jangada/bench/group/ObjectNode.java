@@ -1,5 +1,7 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.BenchedNode;
+import io.jangada.bench.measure.NodeProgram;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;

@@ -94,8 +94,8 @@ class CarelessMachine implements StateMachine<String> {
                 .getBytes(UTF_8);
     }
 
-    private static <T> T nothing() {
-        return Collections.<T>singletonList(null).get(0);
+    private static Optional<StateSnapshot> nothing() {
+        return Collections.<Optional<StateSnapshot>>singletonList(null).get(0);
     }
 
     @Override

@@ -40,7 +40,7 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
     private final SimRandom chance;
     private final ServerConfig config;
     private final Map<NodeId, KvMember> members = new TreeMap<>();
-    private final Map<MembershipAt, MembershipAt> described = new IdentityHashMap<>();
+    private final IdentityHashMap<MembershipAt, MembershipAt> described = new IdentityHashMap<>();
     private final Map<NodeId, Long> joinedNanos = new HashMap<>();
     private final Map<NodeId, Long> neededIndexes = new HashMap<>();
     private final NavigableMap<Long, Long> electionsByTerm = new TreeMap<>();
