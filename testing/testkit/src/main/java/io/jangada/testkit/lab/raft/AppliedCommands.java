@@ -15,7 +15,7 @@ import java.util.Optional;
  * must apply or restore all commands again.
  */
 final class AppliedCommands {
-    private final Map<Long, Command> firstApplied = new HashMap<>();
+    private final Map<Long, ScenarioCommand> firstApplied = new HashMap<>();
     private final List<ServerRun> currentRuns = new ArrayList<>();
     private long highest;
 
@@ -38,14 +38,14 @@ final class AppliedCommands {
     /** The commands that one server has applied since its start. */
     final class ServerRun {
         private final int server;
-        private final Map<Long, Command> commands = new HashMap<>();
+        private final Map<Long, ScenarioCommand> commands = new HashMap<>();
 
         private ServerRun(int server) {
             this.server = server;
         }
 
         /** Records a command that the server has applied. It must have applied or restored the previous one. */
-        void command(long index, Command command) {
+        void command(long index, ScenarioCommand command) {
             synchronized (AppliedCommands.this) {
                 requireSame(server, index, command);
                 if (index > 1 && !commands.containsKey(index - 1)) {
@@ -58,21 +58,21 @@ final class AppliedCommands {
         }
 
         /** Replaces the server's commands by those of a snapshot, from index 1. */
-        void replacedBy(List<Command> restored) {
+        void replacedBy(List<ScenarioCommand> restored) {
             synchronized (AppliedCommands.this) {
                 commands.clear();
-                for (Command command : restored) {
+                for (ScenarioCommand command : restored) {
                     command(commands.size() + 1L, command);
                 }
             }
         }
 
         /** Returns the server's commands from index 1 to this one. */
-        List<Command> upTo(long index) {
+        List<ScenarioCommand> upTo(long index) {
             synchronized (AppliedCommands.this) {
-                List<Command> all = new ArrayList<>();
+                List<ScenarioCommand> all = new ArrayList<>();
                 for (long i = 1; i <= index; i++) {
-                    Command command = commands.get(i);
+                    ScenarioCommand command = commands.get(i);
                     if (command == null) {
                         throw new LabFailure("server " + server + " cannot make a snapshot up to index " + index
                                 + ": it has no command at index " + i);
@@ -88,8 +88,8 @@ final class AppliedCommands {
         }
     }
 
-    private void requireSame(int server, long index, Command command) {
-        Command before = firstApplied.putIfAbsent(index, command);
+    private void requireSame(int server, long index, ScenarioCommand command) {
+        ScenarioCommand before = firstApplied.putIfAbsent(index, command);
         if (before != null && !before.equals(command)) {
             throw new LabFailure("server " + server + " applied " + command + " at index " + index + ", where " + before
                     + " was applied before");
@@ -105,7 +105,7 @@ final class AppliedCommands {
         return new Committed(servers, Optional.ofNullable(firstApplied.get(index)));
     }
 
-    record Committed(int servers, Optional<Command> command) {}
+    record Committed(int servers, Optional<ScenarioCommand> command) {}
 
     /** Returns the highest index that any server has applied. */
     synchronized long highest() {

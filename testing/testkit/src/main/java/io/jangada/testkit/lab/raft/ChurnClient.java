@@ -17,7 +17,7 @@ final class ChurnClient implements Runnable {
     private final int number;
     private final BooleanSupplier isStopped;
     private final SimRandom chance;
-    private final List<Command> seen = new ArrayList<>();
+    private final List<ScenarioCommand> seen = new ArrayList<>();
 
     ChurnClient(RaftLab lab, int number, BooleanSupplier isStopped) {
         this.lab = lab;
@@ -29,7 +29,7 @@ final class ChurnClient implements Runnable {
     @Override
     public void run() {
         while (!isStopped.getAsBoolean()) {
-            Command command = Command.of(chance.next() >>> 1);
+            ScenarioCommand command = ScenarioCommand.of(chance.next() >>> 1);
             long index = 0;
             for (int server = 0; server < lab.size(); server++) {
                 Start start = lab.start(server, command);
@@ -43,7 +43,7 @@ final class ChurnClient implements Runnable {
         }
     }
 
-    private void awaitCommit(long index, Command command) {
+    private void awaitCommit(long index, ScenarioCommand command) {
         for (long pause : POLL_MILLIS) {
             if (lab.committed(index) > 0) {
                 if (lab.commandAt(index).filter(command::equals).isPresent()) {
@@ -56,7 +56,7 @@ final class ChurnClient implements Runnable {
     }
 
     /** Returns the commands that this client has seen committed. Call this after its thread has ended. */
-    List<Command> seen() {
+    List<ScenarioCommand> seen() {
         return seen;
     }
 }

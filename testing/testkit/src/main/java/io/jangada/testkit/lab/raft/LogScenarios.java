@@ -47,7 +47,7 @@ final class LogScenarios {
     private static void basicAgree(RaftLab lab) {
         for (int i = 1; i <= 3; i++) {
             lab.require(lab.committed(i) == 0, "a server has committed index " + i + " before any command was started");
-            long index = lab.one(Command.of(100L * i), 3);
+            long index = lab.one(ScenarioCommand.of(100L * i), 3);
             lab.require(index == i, "got index " + index + ", expected " + i);
             lab.note(100 * i + " is at index " + i + " on all servers");
         }
@@ -56,7 +56,7 @@ final class LogScenarios {
     private static void rpcBytes(RaftLab lab) {
         int commands = 10;
         int commandBytes = 5_000;
-        lab.one(Command.of(99), 3);
+        lab.one(ScenarioCommand.of(99), 3);
         long before = lab.bytes();
         lab.note("10 commands of 5000 bytes");
         for (int i = 0; i < commands; i++) {
@@ -73,46 +73,46 @@ final class LogScenarios {
                 "10 commands of 5000 bytes took " + sent + " bytes, expected " + least + " to " + most);
     }
 
-    private static Command text(RaftLab lab, int length) {
+    private static ScenarioCommand text(RaftLab lab, int length) {
         StringBuilder text = new StringBuilder(length);
         while (text.length() < length) {
             text.append((char) ('a' + lab.chance().below(26)));
         }
-        return new Command.Text(text.toString());
+        return new ScenarioCommand.Text(text.toString());
     }
 
     private static void followerFailure(RaftLab lab) {
-        lab.one(Command.of(101), 3);
+        lab.one(ScenarioCommand.of(101), 3);
         int follower = lab.after(lab.oneLeader(), 1);
         lab.note("disconnect a follower, " + follower);
         lab.disconnect(follower);
-        lab.one(Command.of(102), 2);
+        lab.one(ScenarioCommand.of(102), 2);
         lab.sleep(ELECTION_MILLIS);
-        lab.one(Command.of(103), 2);
+        lab.one(ScenarioCommand.of(103), 2);
 
         int leader = lab.oneLeader();
         lab.note("disconnect the followers of " + leader);
         lab.disconnect(lab.after(leader, 1), lab.after(leader, 2));
-        long index = lab.mustStart(leader, Command.of(104)).index();
+        long index = lab.mustStart(leader, ScenarioCommand.of(104)).index();
         lab.require(index == 4, "got index " + index + ", expected 4");
         lab.sleep(2 * ELECTION_MILLIS);
         requireUncommitted(lab, 4);
     }
 
     private static void leaderFailure(RaftLab lab) {
-        lab.one(Command.of(101), 3);
+        lab.one(ScenarioCommand.of(101), 3);
         int first = lab.oneLeader();
         lab.note("disconnect the leader, " + first);
         lab.disconnect(first);
-        lab.one(Command.of(102), 2);
+        lab.one(ScenarioCommand.of(102), 2);
         lab.sleep(ELECTION_MILLIS);
-        lab.one(Command.of(103), 2);
+        lab.one(ScenarioCommand.of(103), 2);
 
         int second = lab.oneLeader();
         lab.note("disconnect the next leader, " + second + ", and give all servers a command");
         lab.disconnect(second);
         for (int server = 0; server < lab.size(); server++) {
-            lab.start(server, Command.of(104));
+            lab.start(server, ScenarioCommand.of(104));
         }
         lab.sleep(2 * ELECTION_MILLIS);
         requireUncommitted(lab, 4);
@@ -125,30 +125,30 @@ final class LogScenarios {
     }
 
     private static void failAgree(RaftLab lab) {
-        lab.one(Command.of(101), 3);
+        lab.one(ScenarioCommand.of(101), 3);
         int follower = lab.after(lab.oneLeader(), 1);
         lab.note("disconnect a follower, " + follower);
         lab.disconnect(follower);
-        lab.one(Command.of(102), 2);
-        lab.one(Command.of(103), 2);
+        lab.one(ScenarioCommand.of(102), 2);
+        lab.one(ScenarioCommand.of(103), 2);
         lab.sleep(ELECTION_MILLIS);
-        lab.one(Command.of(104), 2);
-        lab.one(Command.of(105), 2);
+        lab.one(ScenarioCommand.of(104), 2);
+        lab.one(ScenarioCommand.of(105), 2);
 
         lab.note("connect " + follower);
         lab.connect(follower);
-        lab.oneOrAgain(Command.of(106), 3);
+        lab.oneOrAgain(ScenarioCommand.of(106), 3);
         lab.sleep(ELECTION_MILLIS);
-        lab.oneOrAgain(Command.of(107), 3);
+        lab.oneOrAgain(ScenarioCommand.of(107), 3);
     }
 
     private static void failNoAgree(RaftLab lab) {
-        lab.one(Command.of(10), 5);
+        lab.one(ScenarioCommand.of(10), 5);
         int first = lab.oneLeader();
         int[] three = {lab.after(first, 1), lab.after(first, 2), lab.after(first, 3)};
         lab.note("disconnect " + three[0] + ", " + three[1] + " and " + three[2] + ": no majority is left");
         lab.disconnect(three);
-        long index = lab.mustStart(first, Command.of(20)).index();
+        long index = lab.mustStart(first, ScenarioCommand.of(20)).index();
         lab.require(index == 2, "got index " + index + ", expected 2");
         lab.sleep(2 * ELECTION_MILLIS);
         requireUncommitted(lab, 2);
@@ -156,9 +156,9 @@ final class LogScenarios {
         lab.note("connect all");
         lab.connect(three);
         // If its server is no longer the leader, the command at index 2 is overwritten.
-        long next = lab.mustStart(lab.oneLeader(), Command.of(30)).index();
+        long next = lab.mustStart(lab.oneLeader(), ScenarioCommand.of(30)).index();
         lab.require(next == 2 || next == 3, "got index " + next + ", expected 2 or 3");
-        lab.oneOrAgain(Command.of(1_000), 5);
+        lab.oneOrAgain(ScenarioCommand.of(1_000), 5);
     }
 
     /** Repeats a scenario that needs the same leader throughout, until the leader does not change. */
@@ -181,7 +181,7 @@ final class LogScenarios {
 
     private static boolean areConcurrentStartsCommitted(RaftLab lab) {
         int leader = lab.oneLeader();
-        Start first = lab.start(leader, Command.of(1));
+        Start first = lab.start(leader, ScenarioCommand.of(1));
         if (!first.isLeader()) {
             return false;
         }
@@ -189,7 +189,7 @@ final class LogScenarios {
         Queue<Long> indexes = new ConcurrentLinkedQueue<>();
         List<LabThread> threads = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            Command command = Command.of(100 + i);
+            ScenarioCommand command = ScenarioCommand.of(100 + i);
             threads.add(lab.time().spawn("client-" + i, () -> {
                 Start start = lab.start(leader, command);
                 if (start.isLeader() && start.term() == first.term()) {
@@ -201,40 +201,40 @@ final class LogScenarios {
         if (!lab.areAllIn(first.term())) {
             return false;
         }
-        Set<Command> committed = new HashSet<>();
+        Set<ScenarioCommand> committed = new HashSet<>();
         for (long index : indexes) {
-            Optional<Command> command = lab.awaitInTerm(index, lab.size(), first.term());
+            Optional<ScenarioCommand> command = lab.awaitInTerm(index, lab.size(), first.term());
             if (command.isEmpty()) {
                 return false;
             }
             committed.add(command.get());
         }
         for (int i = 0; i < 5; i++) {
-            Command command = Command.of(100 + i);
+            ScenarioCommand command = ScenarioCommand.of(100 + i);
             lab.require(committed.contains(command), command + " is not among the committed ones: " + committed);
         }
         return true;
     }
 
     private static void rejoin(RaftLab lab) {
-        lab.oneOrAgain(Command.of(101), 3);
+        lab.oneOrAgain(ScenarioCommand.of(101), 3);
         int first = lab.oneLeader();
         lab.note("disconnect the leader, " + first + ", and give it three commands that cannot be committed");
         lab.disconnect(first);
         for (int i = 102; i <= 104; i++) {
-            lab.start(first, Command.of(i));
+            lab.start(first, ScenarioCommand.of(i));
         }
-        lab.oneOrAgain(Command.of(103), 2);
+        lab.oneOrAgain(ScenarioCommand.of(103), 2);
 
         int second = lab.oneLeader();
         lab.note("disconnect the next leader, " + second + ", and connect " + first);
         lab.disconnect(second);
         lab.connect(first);
-        lab.oneOrAgain(Command.of(104), 2);
+        lab.oneOrAgain(ScenarioCommand.of(104), 2);
 
         lab.note("connect all");
         lab.connect(second);
-        lab.oneOrAgain(Command.of(105), 3);
+        lab.oneOrAgain(ScenarioCommand.of(105), 3);
     }
 
     private static void backup(RaftLab lab) {
@@ -303,13 +303,13 @@ final class LogScenarios {
         int agreements = 10;
         int leader = lab.oneLeader();
         int before = lab.received();
-        Start first = lab.start(leader, Command.of(1));
+        Start first = lab.start(leader, ScenarioCommand.of(1));
         if (!first.isLeader()) {
             return false;
         }
-        List<Command> commands = new ArrayList<>();
+        List<ScenarioCommand> commands = new ArrayList<>();
         for (int i = 1; i <= agreements + 1; i++) {
-            Command command = Command.of(lab.chance().next() >>> 33);
+            ScenarioCommand command = ScenarioCommand.of(lab.chance().next() >>> 33);
             commands.add(command);
             Start start = lab.start(leader, command);
             if (!start.isLeader() || start.term() != first.term()) {
@@ -320,11 +320,11 @@ final class LogScenarios {
                     "got index " + start.index() + ", expected " + (first.index() + i));
         }
         for (int i = 1; i <= agreements; i++) {
-            Optional<Command> there = lab.awaitInTerm(first.index() + i, lab.size(), first.term());
+            Optional<ScenarioCommand> there = lab.awaitInTerm(first.index() + i, lab.size(), first.term());
             if (there.isEmpty()) {
                 return false;
             }
-            Command expected = commands.get(i - 1);
+            ScenarioCommand expected = commands.get(i - 1);
             lab.require(
                     there.get().equals(expected),
                     there.get() + " is at index " + (first.index() + i) + ", expected " + expected);

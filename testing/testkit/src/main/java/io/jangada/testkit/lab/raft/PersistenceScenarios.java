@@ -37,19 +37,19 @@ final class PersistenceScenarios {
     }
 
     private static void persist1(RaftLab lab) {
-        lab.oneOrAgain(Command.of(11), 3);
+        lab.oneOrAgain(ScenarioCommand.of(11), 3);
         lab.crashAndRestartAll();
-        lab.oneOrAgain(Command.of(12), 3);
+        lab.oneOrAgain(ScenarioCommand.of(12), 3);
 
         int first = lab.oneLeader();
         lab.note("crash the leader, " + first + ", and start it again");
         lab.restart(first);
-        lab.oneOrAgain(Command.of(13), 3);
+        lab.oneOrAgain(ScenarioCommand.of(13), 3);
 
         int second = lab.oneLeader();
         lab.note("crash the leader, " + second + ", and go on without it");
         lab.crash(second);
-        lab.oneOrAgain(Command.of(14), 2);
+        lab.oneOrAgain(ScenarioCommand.of(14), 2);
         lab.note("start " + second + " again, which must catch up");
         lab.restart(second);
         lab.await(4, 3);
@@ -57,15 +57,15 @@ final class PersistenceScenarios {
         int follower = lab.after(lab.oneLeader(), 1);
         lab.note("crash a follower, " + follower + ", and go on without it");
         lab.crash(follower);
-        lab.oneOrAgain(Command.of(15), 2);
+        lab.oneOrAgain(ScenarioCommand.of(15), 2);
         lab.restart(follower);
-        lab.oneOrAgain(Command.of(16), 3);
+        lab.oneOrAgain(ScenarioCommand.of(16), 3);
     }
 
     private static void persist2(RaftLab lab) {
         int next = 11;
         for (int round = 0; round < 5; round++) {
-            lab.oneOrAgain(Command.of(next++), 5);
+            lab.oneOrAgain(ScenarioCommand.of(next++), 5);
             int leader = lab.oneLeader();
             int one = lab.after(leader, 1);
             int two = lab.after(leader, 2);
@@ -73,7 +73,7 @@ final class PersistenceScenarios {
             int four = lab.after(leader, 4);
             lab.note("crash two followers of " + leader + ", " + one + " and " + two);
             lab.crash(one, two);
-            lab.oneOrAgain(Command.of(next++), 3);
+            lab.oneOrAgain(ScenarioCommand.of(next++), 3);
 
             lab.note("crash the others, and start " + one + " and " + two + ", which are no majority");
             lab.crash(leader, three, four);
@@ -81,34 +81,34 @@ final class PersistenceScenarios {
             lab.sleep(ELECTION_MILLIS);
             lab.note("start " + three + ": a majority in which only this server has the last command");
             lab.restart(three);
-            lab.oneOrAgain(Command.of(next++), 3);
+            lab.oneOrAgain(ScenarioCommand.of(next++), 3);
             lab.note("start the others");
             lab.restart(four, leader);
         }
-        lab.oneOrAgain(Command.of(1_000), 5);
+        lab.oneOrAgain(ScenarioCommand.of(1_000), 5);
     }
 
     private static void persist3(RaftLab lab) {
-        lab.oneOrAgain(Command.of(101), 3);
+        lab.oneOrAgain(ScenarioCommand.of(101), 3);
         int leader = lab.oneLeader();
         int one = lab.after(leader, 1);
         int two = lab.after(leader, 2);
         lab.note("disconnect " + two);
         lab.disconnect(two);
-        lab.oneOrAgain(Command.of(102), 2);
+        lab.oneOrAgain(ScenarioCommand.of(102), 2);
 
         lab.note("crash " + leader + " and " + one + ", connect " + two + " and start " + leader);
         lab.crash(leader, one);
         lab.connect(two);
         lab.restart(leader);
-        lab.oneOrAgain(Command.of(103), 2);
+        lab.oneOrAgain(ScenarioCommand.of(103), 2);
         lab.note("start " + one);
         lab.restart(one);
-        lab.oneOrAgain(Command.of(104), 3);
+        lab.oneOrAgain(ScenarioCommand.of(104), 3);
     }
 
     /** Starts a command on each running server. Returns the last connected server that has accepted one. */
-    private static OptionalInt startEverywhere(RaftLab lab, Supplier<Command> commands) {
+    private static OptionalInt startEverywhere(RaftLab lab, Supplier<ScenarioCommand> commands) {
         OptionalInt last = OptionalInt.empty();
         for (int server = 0; server < lab.size(); server++) {
             boolean taken = lab.cluster().isUp(server)
@@ -154,19 +154,20 @@ final class PersistenceScenarios {
         List<LabThread> clients = new ArrayList<>();
         for (int round = 1; round < 50; round++) {
             for (int client = 0; client < 4; client++) {
-                Command command = Command.of(100L * round + client);
+                ScenarioCommand command = ScenarioCommand.of(100L * round + client);
                 clients.add(lab.time().spawn("client " + command, () -> lab.oneOrAgain(command, 1)));
             }
-            lab.oneOrAgain(Command.of(round), 1);
+            lab.oneOrAgain(ScenarioCommand.of(round), 1);
         }
         lab.note("the network is reliable from now on");
         lab.setReliable(true);
         clients.forEach(LabThread::join);
-        lab.oneOrAgain(Command.of(100), 5);
+        lab.oneOrAgain(ScenarioCommand.of(100), 5);
     }
 
     private static void figure8Unreliable(RaftLab lab) {
-        Supplier<Command> commands = () -> Command.of(lab.chance().below(10_000));
+        Supplier<ScenarioCommand> commands =
+                () -> ScenarioCommand.of(lab.chance().below(10_000));
         lab.oneOrAgain(commands.get(), 1);
         int up = lab.size();
         for (int round = 0; round < FIGURE_8_ROUNDS; round++) {
@@ -214,13 +215,13 @@ final class PersistenceScenarios {
         lab.sleep(ELECTION_MILLIS);
 
         long last = lab.oneOrAgain(lab.random(), 5);
-        Set<Command> log = new HashSet<>();
+        Set<ScenarioCommand> log = new HashSet<>();
         for (long index = 1; index <= last; index++) {
             log.add(lab.await(index, lab.size()));
         }
         lab.note("the log has " + last + " commands on all servers");
         for (ChurnClient client : clients) {
-            for (Command command : client.seen()) {
+            for (ScenarioCommand command : client.seen()) {
                 lab.require(log.contains(command), "a client saw " + command + " committed, but it is not in the log");
             }
         }

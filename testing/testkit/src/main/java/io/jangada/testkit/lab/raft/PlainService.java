@@ -27,7 +27,7 @@ final class PlainService implements LabService {
             if (message.snapshotValid()) {
                 throw new LabFailure("a service without snapshots received one: " + message);
             }
-            applied.command(message.commandIndex(), Command.of(message.command()));
+            applied.command(message.commandIndex(), ScenarioCommand.of(message.command()));
         } catch (LabFailure e) {
             time.fail(e);
         }

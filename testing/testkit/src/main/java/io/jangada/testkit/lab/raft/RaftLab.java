@@ -140,8 +140,8 @@ final class RaftLab {
     }
 
     /** Returns a random command of 63 bits. */
-    Command random() {
-        return Command.of(chance.next() >>> 1);
+    ScenarioCommand random() {
+        return ScenarioCommand.of(chance.next() >>> 1);
     }
 
     /**
@@ -200,17 +200,17 @@ final class RaftLab {
         return appliedCommands.committed(index).servers();
     }
 
-    Optional<Command> commandAt(long index) {
+    Optional<ScenarioCommand> commandAt(long index) {
         return appliedCommands.committed(index).command();
     }
 
     /** Requests the replication of a command from this server. A stopped server rejects it. */
-    Start start(int server, Command command) {
+    Start start(int server, ScenarioCommand command) {
         return cluster.raft(server).map(raft -> raft.start(command.bytes())).orElseGet(() -> new Start(0, 0, false));
     }
 
     /** Starts a command on this leader, which must accept it. */
-    Start mustStart(int server, Command command) {
+    Start mustStart(int server, ScenarioCommand command) {
         Start start = start(server, command);
         require(start.isLeader(), "server " + server + " rejected " + command + " although it is the leader");
         return start;
@@ -220,7 +220,7 @@ final class RaftLab {
      * Waits for agreement on a command by at least {@code expected} servers and returns its index. A leader must accept
      * the command within 10 s, and agreement must follow within 2 s.
      */
-    long one(Command command, int expected) {
+    long one(ScenarioCommand command, int expected) {
         return one(command, expected, false);
     }
 
@@ -231,11 +231,11 @@ final class RaftLab {
      * <p>The course uses this variant if a leader may fail, or the network may lose messages, after the command was
      * accepted. In this case, Raft gives no guarantee, and the client must try again.
      */
-    long oneOrAgain(Command command, int expected) {
+    long oneOrAgain(ScenarioCommand command, int expected) {
         return one(command, expected, true);
     }
 
-    private long one(Command command, int expected, boolean retry) {
+    private long one(ScenarioCommand command, int expected, boolean retry) {
         long end = time.elapsedNanos() + AGREEMENT_NANOS;
         int next = 0;
         while (time.elapsedNanos() < end) {
@@ -258,7 +258,7 @@ final class RaftLab {
         throw new LabFailure(command + " was not agreed on by " + expected + " servers within 10 s");
     }
 
-    private boolean isAgreed(long index, Command command, int expected) {
+    private boolean isAgreed(long index, ScenarioCommand command, int expected) {
         long end = time.elapsedNanos() + PROMISE_NANOS;
         while (time.elapsedNanos() < end) {
             AppliedCommands.Committed there = appliedCommands.committed(index);
@@ -275,13 +275,13 @@ final class RaftLab {
      * Waits until {@code servers} servers have applied a command at this index, at most about half a minute, and
      * returns it.
      */
-    Command await(long index, int servers) {
+    ScenarioCommand await(long index, int servers) {
         return awaitInTerm(index, servers, Long.MAX_VALUE)
                 .orElseThrow(() -> new LabFailure("nothing was applied at index " + index));
     }
 
     /** As {@link #await}, but returns an empty result as soon as any server is in a later term. */
-    Optional<Command> awaitInTerm(long index, int servers, long term) {
+    Optional<ScenarioCommand> awaitInTerm(long index, int servers, long term) {
         long pause = 10;
         for (int poll = 0; poll < 30 && committed(index) < servers; poll++) {
             sleep(pause);

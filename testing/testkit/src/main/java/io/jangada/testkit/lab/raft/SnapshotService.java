@@ -46,7 +46,7 @@ final class SnapshotService implements LabService {
             if (message.snapshotValid()) {
                 restore(message.snapshot(), message.snapshotIndex());
             } else if (message.commandValid()) {
-                apply(message.commandIndex(), Command.of(message.command()));
+                apply(message.commandIndex(), ScenarioCommand.of(message.command()));
             }
         } catch (LabFailure e) {
             time.fail(e);
@@ -54,7 +54,7 @@ final class SnapshotService implements LabService {
     }
 
     /** Records the next command. */
-    void apply(long index, Command command) {
+    void apply(long index, ScenarioCommand command) {
         if (index != lastApplied + 1) {
             throw new LabFailure("server " + server + " received index " + index + " after " + lastApplied);
         }
@@ -79,7 +79,7 @@ final class SnapshotService implements LabService {
         if (index <= lastApplied) {
             throw new LabFailure("server " + server + " received a snapshot up to " + index + " after " + lastApplied);
         }
-        List<Command> commands = decode(source);
+        List<ScenarioCommand> commands = decode(source);
         if (commands.size() != index) {
             throw new LabFailure("server " + server + " received a snapshot up to " + index + " with " + commands.size()
                     + " commands");
@@ -88,13 +88,13 @@ final class SnapshotService implements LabService {
         lastApplied = index;
     }
 
-    private List<Command> decode(ByteBuffer source) {
+    private List<ScenarioCommand> decode(ByteBuffer source) {
         try {
-            List<Command> commands = new ArrayList<>();
+            List<ScenarioCommand> commands = new ArrayList<>();
             while (source.hasRemaining()) {
                 byte[] command = new byte[source.getInt()];
                 source.get(command);
-                commands.add(Command.of(command));
+                commands.add(ScenarioCommand.of(command));
             }
             return commands;
         } catch (BufferUnderflowException e) {
@@ -103,13 +103,13 @@ final class SnapshotService implements LabService {
     }
 
     /** Encodes a snapshot of these commands, the last of which has this index. */
-    static byte[] encode(long index, List<Command> commands) {
+    static byte[] encode(long index, List<ScenarioCommand> commands) {
         int size = Long.BYTES;
-        for (Command command : commands) {
+        for (ScenarioCommand command : commands) {
             size += Integer.BYTES + command.bytes().length;
         }
         ByteBuffer target = ByteBuffer.allocate(size).putLong(index);
-        for (Command command : commands) {
+        for (ScenarioCommand command : commands) {
             byte[] bytes = command.bytes();
             target.putInt(bytes.length).put(bytes);
         }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class AppliedCommandsTest {
-    private static final Command A = Command.of(1);
-    private static final Command B = Command.of(2);
+    private static final ScenarioCommand A = ScenarioCommand.of(1);
+    private static final ScenarioCommand B = ScenarioCommand.of(2);
 
     private final AppliedCommands applied = new AppliedCommands(3);
     private final AppliedCommands.ServerRun zero = applied.startRun(0);

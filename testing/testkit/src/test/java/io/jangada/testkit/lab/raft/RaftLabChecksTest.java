@@ -44,7 +44,7 @@ class RaftLabChecksTest {
         LabRun run = play(lab -> {
             isolateLeader(lab);
             began[0] = lab.time().elapsedNanos() / 1e9;
-            lab.one(Command.of(1), 2);
+            lab.one(ScenarioCommand.of(1), 2);
         });
         assertFails(run, "was not agreed on by 2 servers within 2 s");
         assertThat(run.seconds() - began[0]).isCloseTo(2, within(0.05));
@@ -56,7 +56,7 @@ class RaftLabChecksTest {
         LabRun run = play(lab -> {
             isolateLeader(lab);
             began[0] = lab.time().elapsedNanos() / 1e9;
-            lab.oneOrAgain(Command.of(1), 2);
+            lab.oneOrAgain(ScenarioCommand.of(1), 2);
         });
         assertFails(run, "was not agreed on by 2 servers within 10 s");
         assertThat(run.seconds() - began[0]).isCloseTo(10, within(0.1));
@@ -66,9 +66,9 @@ class RaftLabChecksTest {
     void anAgreementNeedsASingleServerOnlyIfThatIsAsked() {
         LabRun run = play(lab -> {
             lab.disconnect(0);
-            long index = lab.one(Command.of(1), 2);
+            long index = lab.one(ScenarioCommand.of(1), 2);
             lab.require(index == 1 && lab.committed(1) == 2, "two have it");
-            lab.one(Command.of(2), 3);
+            lab.one(ScenarioCommand.of(2), 3);
         });
         assertFails(run, "by 3 servers within 2 s");
     }
@@ -95,7 +95,7 @@ class RaftLabChecksTest {
 
     @Test
     void aRejectedCommandFailsIfItMustBeAccepted() {
-        assertFails(play(lab -> lab.mustStart(lab.after(lab.oneLeader(), 1), Command.of(1))), "rejected");
+        assertFails(play(lab -> lab.mustStart(lab.after(lab.oneLeader(), 1), ScenarioCommand.of(1))), "rejected");
     }
 
     @Test
@@ -106,7 +106,7 @@ class RaftLabChecksTest {
             for (int millis : new int[] {350, 1_000}) {
                 lab.sleep(millis);
                 long before = lab.time().elapsedNanos();
-                lab.require(!lab.start(leader, Command.of(1)).isLeader(), "took a command");
+                lab.require(!lab.start(leader, ScenarioCommand.of(1)).isLeader(), "took a command");
                 lab.require(lab.time().elapsedNanos() - before < 5_000_000, "took longer than 5 ms");
             }
             lab.connect(0, 1, 2);
@@ -119,8 +119,8 @@ class RaftLabChecksTest {
     @Test
     void waitingForAnIndexEndsAfterHalfAMinute() {
         LabRun run = play(lab -> {
-            lab.one(Command.of(1), 3);
-            assertThat(lab.await(1, 3)).isEqualTo(Command.of(1));
+            lab.one(ScenarioCommand.of(1), 3);
+            assertThat(lab.await(1, 3)).isEqualTo(ScenarioCommand.of(1));
             lab.await(2, 1);
         });
         assertFails(run, "only 0 servers have applied index 2, expected 1");
@@ -145,9 +145,9 @@ class RaftLabChecksTest {
     void aWrongCommandOfAServerEndsTheRunAtOnce() {
         for (boolean snapshots : new boolean[] {false, true}) {
             LabRun run = play(snapshots, lab -> {
-                lab.appliedCommands().startRun(0).command(1, Command.of(7));
+                lab.appliedCommands().startRun(0).command(1, ScenarioCommand.of(7));
                 lab.oneLeader();
-                lab.oneOrAgain(Command.of(8), 3);
+                lab.oneOrAgain(ScenarioCommand.of(8), 3);
                 lab.sleep(60_000);
             });
             assertFails(run, "at index 1, where");
@@ -164,8 +164,8 @@ class RaftLabChecksTest {
     @Test
     void aRunReturnsItsFigures() {
         LabRun run = play(lab -> {
-            lab.one(Command.of(1), 3);
-            lab.one(Command.of(2), 3);
+            lab.one(ScenarioCommand.of(1), 3);
+            lab.one(ScenarioCommand.of(2), 3);
             lab.require(lab.received() > 0, "no server was called");
         });
         assertThat(run.failure()).isEmpty();

@@ -11,9 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SnapshotServiceTest {
-    private static final Command A = Command.of(1);
-    private static final Command B = Command.of(2);
-    private static final Command C = Command.of(3);
+    private static final ScenarioCommand A = ScenarioCommand.of(1);
+    private static final ScenarioCommand B = ScenarioCommand.of(2);
+    private static final ScenarioCommand C = ScenarioCommand.of(3);
 
     private final AppliedCommands applied = new AppliedCommands(2);
     private final SnapshotService service = new SnapshotService(new VirtualTime(1), applied, 0, new Persister(0));

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** A command of the scenarios: a number or a text. */
-sealed interface Command {
-    record Count(long value) implements Command {
+sealed interface ScenarioCommand {
+    record Count(long value) implements ScenarioCommand {
         @Override
         public byte[] bytes() {
             return ByteBuffer.allocate(1 + Long.BYTES)
@@ -15,7 +15,7 @@ sealed interface Command {
         }
     }
 
-    record Text(String value) implements Command {
+    record Text(String value) implements ScenarioCommand {
         @Override
         public byte[] bytes() {
             return ("t" + value).getBytes(StandardCharsets.UTF_8);
@@ -24,11 +24,11 @@ sealed interface Command {
 
     byte[] bytes();
 
-    static Command of(long value) {
+    static ScenarioCommand of(long value) {
         return new Count(value);
     }
 
-    static Command of(byte[] bytes) {
+    static ScenarioCommand of(byte[] bytes) {
         return bytes[0] == 'n'
                 ? new Count(ByteBuffer.wrap(bytes).getLong(1))
                 : new Text(new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
