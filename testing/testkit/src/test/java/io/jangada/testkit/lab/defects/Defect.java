@@ -18,7 +18,7 @@ enum Defect {
     A5_HEARTBEAT_COMMITS_ANYTHING("Backup", 1, "was applied before"),
     A6_TRUNCATES_ON_EVERY_APPEND("UnreliableChurn", 46, "was applied before"),
     A7_BACKS_UP_ONE_BY_ONE("Figure8Unreliable", 1, "was not agreed on by 5 servers within 10 s"),
-    A8_LOCK_HELD_DURING_A_CALL("FailAgree", 1, "was not agreed on by 2 servers within 2 s"),
+    A8_LOCK_HELD_DURING_A_CALL("FailAgree", 1, "was not agreed on by 3 servers within 2 s"),
     A9_SENDS_UNDER_THE_LOCK("SnapshotBasic", LabMode.REAL, 60, "was not agreed on by 3 servers within 10 s"),
     A10_ONE_COMMIT_EACH_30_MS("ReliableChurn", 4, "was not agreed on by 5 servers within 10 s"),
     C1_APPENDS_TWICE("UnreliableAgree", 1, "was applied before"),
