@@ -24,7 +24,7 @@ public interface Command<S, R extends @Nullable Object> {
      *   <li>Use only this command, the state and the context: no clock, no I/O and no static variables.
      *   <li>An exception fails only this call, with a {@link CommandFailedException}. The changes and events before the
      *       exception remain, so check first and change afterwards.
-     *   <li>Later releases must have the same effect on the existing fields. For another effect, add a command.
+     *   <li>Later releases must have the same effect on the existing fields and events. Otherwise add a command.
      * </ul>
      */
     R applyTo(S state, CommandContext context) throws Exception;

@@ -354,7 +354,7 @@ public final class BootstrapRules {
 
     /**
      * Returns the voter whose place a new address takes, or {@link NodeId#NONE}. A rollout continues as soon as the new
-     * voter is ready, so a lost one must no longer count by then. A group below three voters grows first.
+     * voter is ready, so a lost one must be removed by then. A group below three voters grows first.
      */
     private static NodeId removedVoter(InstanceReport asker, InstanceReport leader, Predicate<NodeId> isLive) {
         List<NodeId> voters = leader.members().voters();
