@@ -294,6 +294,7 @@ class SegmentedLogTest {
                             .isEqualTo(8192))
                     .hasMessageContaining("0000000000000001.log")
                     .hasMessageContaining("at offset 8192")
+                    .hasMessageContaining("Restart the node")
                     .hasMessageContaining("checksum of a record body");
         }
         for (int round = 0; round < 2; round++) {

@@ -183,7 +183,8 @@ public final class LogReader implements Closeable {
                         disk.location(),
                         FileNames.segment(file.segment()),
                         scanner.position(),
-                        scanner.defect() + "; cannot read entry " + into.next);
+                        scanner.defect() + "; cannot read entry " + into.next + ". Restart the node, which then fetches"
+                                + " the entry from another member. Replace it only if that fails");
             }
             try {
                 if (addEntries(record, location.lastIndex(), into)) {
