@@ -6,12 +6,14 @@ import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -55,23 +57,57 @@ final class Retention {
     void apply(ArchiveObject head) throws IOException {
         List<ArchiveObject> fulls = ArchiveObject.fullBackups(objects, head.timeline());
         long kept = settings.retention().toMillis();
-        long now = clock.epochMillis();
-        List<ArchiveObject> usable = fulls.stream()
-                .filter(full -> full.chain() == head.chain()
-                        && full.to().index() <= head.to().index())
-                .toList();
-        List<ArchiveObject> bases = usable.stream()
-                .filter(full -> full.to().index() <= Math.max(head.chain(), reportedIndex)
-                        || (kept > 0 && full.to().timeMillis() <= now - kept + ArchivePoint.TOLERANCE_MILLIS))
-                .toList();
-        if (!usable.isEmpty() && !leadsTo(bases, head, false)) {
-            LOG.warn("the archive lacks objects for moments within backup-retention. See 'jangada backup list'");
-            losses.incrementAndGet();
-            reportedIndex = usable.get(usable.size() - 1).to().index();
+        long sinceMillis = kept > 0 ? clock.epochMillis() - kept + ArchivePoint.TOLERANCE_MILLIS : Long.MIN_VALUE;
+        for (ArchiveObject end : endsOfEarlierChains(head)) {
+            boolean isNeeded = !end.isPoint()
+                    && end.to().index() > reportedIndex
+                    && end.to().timeMillis() > sinceMillis;
+            if (isNeeded && !hasMoments(basesOf(end, fulls), sinceMillis, end)) {
+                reportLossBefore(end);
+            }
+        }
+        // The first full backup of the current chain can still be in progress.
+        List<ArchiveObject> bases = basesOf(head, fulls);
+        if (!bases.isEmpty() && !hasMoments(bases, sinceMillis, head)) {
+            reportLossBefore(bases.get(bases.size() - 1));
         }
         if (kept > 0) {
             keepLast(fulls.subList(0, countOlder(fulls, kept)));
         }
+    }
+
+    /** Returns the last listed segment before each gap. No object records whether further ones have existed. */
+    private Collection<ArchiveObject> endsOfEarlierChains(ArchiveObject head) throws IOException {
+        Map<Long, ArchiveObject> ends = new TreeMap<>();
+        ArchiveObject.list(objects, head.timeline(), ArchiveObject.Kind.CHANGES, 0, segment -> {
+            if (segment.chain() < head.chain()) {
+                ends.put(segment.chain(), segment);
+            }
+            return segment.to().index() <= head.chain();
+        });
+        return ends.values();
+    }
+
+    private static List<ArchiveObject> basesOf(ArchiveObject end, List<ArchiveObject> fulls) {
+        return fulls.stream()
+                .filter(full -> full.chain() == end.chain()
+                        && full.to().index() <= end.to().index())
+                .toList();
+    }
+
+    /** Returns whether a chain has all its moments from this time to its end, except those reported as lost. */
+    private boolean hasMoments(List<ArchiveObject> bases, long sinceMillis, ArchiveObject end) throws IOException {
+        List<ArchiveObject> early = bases.stream()
+                .filter(full -> full.to().index() <= Math.max(end.chain(), reportedIndex)
+                        || full.to().timeMillis() <= sinceMillis)
+                .toList();
+        return leadsTo(early, end, false);
+    }
+
+    private void reportLossBefore(ArchiveObject object) {
+        LOG.warn("the archive lacks objects for moments within backup-retention. See 'jangada backup list'");
+        losses.incrementAndGet();
+        reportedIndex = object.to().index();
     }
 
     /** Returns whether segments lead from one of these full backups to the head, if required with the same keys. */
