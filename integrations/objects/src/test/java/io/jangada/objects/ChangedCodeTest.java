@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.MemberList;
 import io.jangada.ports.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -59,10 +60,14 @@ final class ChangedCodeTest {
     }
 
     private Replicated<Till> start(Class<?> command, int member) throws IOException {
+        return start(command, addresses.subList(0, member + 1), folder.resolve("m" + member));
+    }
+
+    private static Replicated<Till> start(Class<?> command, List<String> members, Path directory) throws IOException {
         return Replicated.builder(Till::new)
                 .commands(command)
-                .members(MemberList.of(addresses.subList(0, member + 1)).self(addresses.get(member)))
-                .directory(folder.resolve("m" + member))
+                .members(MemberList.of(members).self(members.get(members.size() - 1)))
+                .directory(directory)
                 .node(node -> node.requestTimeout(Duration.ofMinutes(1)))
                 .start();
     }
@@ -75,6 +80,37 @@ final class ChangedCodeTest {
         }
         try (Replicated<Till> till = start(Corrected.class, 0)) {
             assertThat(till.read(state -> state.cents).get()).isZero();
+        }
+    }
+
+    /** Runs the first release in this folder and at this address, and exits without closing it. */
+    public static void main(String[] args) throws Exception {
+        start(Book.class, List.of(args[1]), Path.of(args[0]))
+                .execute(new Book(5))
+                .get();
+        System.exit(0);
+    }
+
+    @Test
+    void theNextReleaseDoesNotApplyTheCommandsOfAProcessThatHasExited() throws Exception {
+        Path output = folder.resolve("output");
+        Process first = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        getClass().getName(),
+                        folder.resolve("m0").toString(),
+                        addresses.get(0))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(first.waitFor()).as("%s", Files.readString(output)).isZero();
+        } finally {
+            first.destroyForcibly();
+        }
+        try (Replicated<Till> till = start(Corrected.class, 0)) {
+            assertThat(till.read(state -> state.cents).get()).isEqualTo(5);
         }
     }
 
