@@ -112,6 +112,9 @@ public class Jobs {
         int port = instances.get(1).getEnvironment().getRequiredProperty("local.server.port", Integer.class);
         URI actuator = URI.create("http://127.0.0.1:" + port + "/actuator/");
         Checks.contains(Checks.get(actuator.resolve("claims")), "\"resource\":\"lock/orders\"");
+        while (!instances.get(1).getBean(Coordination.class).node().orElseThrow().status().ready()) {
+            Thread.sleep(10);
+        }
         Checks.contains(Checks.get(actuator.resolve("health")), "\"status\":\"UP\"");
         Checks.contains(Checks.get(actuator.resolve("metrics")), "jangada.coordination.holding");
         instances.get(1).getBean("jangadaCoordinationHealthIndicator");
