@@ -112,7 +112,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.checks = parts.checks;
         this.callbacks = parts.callbacks;
         this.exit = new LeaderExit(this, clock);
-        parts.background.onSnapshotUnreadable(this::takeSnapshot);
+        parts.background.takeSnapshotsWith(applier::takeSnapshot);
     }
 
     /**

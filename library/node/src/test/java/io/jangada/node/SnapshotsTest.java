@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Snapshots are taken at the right time and with the right content, and a failed one does no harm. */
 class SnapshotsTest {
@@ -203,5 +205,17 @@ class SnapshotsTest {
         assertThat(mine.cancel(true)).isTrue();
         group.settle();
         assertThat(theirs).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, true, RUNNING", "4, true, FAILED", "3, false, FAILED"})
+    void anUnreadableEntryStopsTheNodeOnlyIfNoSnapshotCanReplaceIt(long index, boolean givesSnapshots, Health health) {
+        propose(2);
+        machine.givesSnapshots = givesSnapshots;
+        group.storage(FIRST).failReads = true;
+        BackgroundWorker background = (BackgroundWorker) node.workers().get(3);
+        background.load(new Effects.Load(NodeId.of(2), node.status().raft().term(), index, index, 100));
+        group.settle();
+        assertThat(node.status().health()).isEqualTo(health);
     }
 }

@@ -55,6 +55,8 @@ final class Peer {
     private boolean silent;
     /** True if entries for this follower are being read from the disk. */
     private boolean loading;
+    /** The first entry of the latest read that has failed; 0 if there is none. */
+    private long unreadableIndex;
     /** True from the installation of a snapshot until the follower has all committed entries. */
     private boolean catchingUp;
 
@@ -174,6 +176,11 @@ final class Peer {
 
     /** After a snapshot, entries follow even if another snapshot is smaller. Otherwise snapshots could never end. */
     private boolean needsSnapshotFor(long index) {
+        if (index <= unreadableIndex
+                && unreadableIndex <= source.log().snapshotIndex()
+                && !source.log().isOfWitness()) {
+            return true;
+        }
         return source.isNeeded(index, catchingUp ? Long.MAX_VALUE : snapshot.rejectedIndex());
     }
 
@@ -309,6 +316,10 @@ final class Peer {
     /** Returns whether the oldest append has not been answered for an election timeout. */
     boolean isOverdue(Timing timing, long nowNanos) {
         return inflights.oldestIsOlderThan(timing.electionTimeoutMinNanos(), nowNanos);
+    }
+
+    void setUnreadable(long index) {
+        unreadableIndex = index;
     }
 
     void setLoading(boolean isLoading) {

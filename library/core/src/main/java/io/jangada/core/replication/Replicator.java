@@ -263,7 +263,8 @@ public final class Replicator {
         peer.setLoading(false);
         List<Entry> entries = loaded.entries();
         if (entries.isEmpty()) {
-            // The disk no longer has them. The next heartbeat tries again.
+            // They are compacted or damaged. The next heartbeat sends a snapshot that covers them, or tries again.
+            peer.setUnreadable(loaded.request().fromIndex());
             return;
         }
         if (entries.get(0).index() == peer.nextIndex() && peer.canSend() && !peer.needsSnapshot()) {

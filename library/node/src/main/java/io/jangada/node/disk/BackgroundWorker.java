@@ -15,8 +15,12 @@ import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.thread.SignalledWorker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +41,7 @@ public final class BackgroundWorker extends SignalledWorker {
     private final Observers observers;
     private final Meters meters;
     private final Queue<Runnable> queue = new MpscUnboundedAtomicArrayQueue<>(64);
-    private volatile Runnable snapshotUnreadable = () -> {};
+    private volatile Supplier<CompletableFuture<SnapshotMeta>> newSnapshot = CompletableFuture::new;
 
     public BackgroundWorker(
             Storage storage, SnapshotStore snapshots, Inbox<?> inbox, Observers observers, Meters meters) {
@@ -49,21 +53,39 @@ public final class BackgroundWorker extends SignalledWorker {
         this.meters = meters;
     }
 
-    /** Sets the callback that runs, on this worker's thread, when the newest snapshot cannot be read for a follower. */
-    public void onSnapshotUnreadable(Runnable callback) {
-        snapshotUnreadable = callback;
+    /** Sets the source of the snapshots that replace unreadable data. It is called on this worker's thread. */
+    public void takeSnapshotsWith(Supplier<CompletableFuture<SnapshotMeta>> source) {
+        newSnapshot = source;
     }
 
-    /** Reads entries for a follower. If this fails, the node fails. */
+    /** Reads entries for a follower. If this fails, a snapshot replaces them. If none can, the node fails. */
     public void load(Effects.Load request) {
         submit(() -> {
             try {
                 inbox.event(new Event.Loaded(
                         request, storage.read(request.fromIndex(), request.toIndex(), request.maxBytes())));
+            } catch (IOException | UncheckedIOException e) {
+                LOG.warn(
+                        inGroup("cannot read the log from entry {} for node {}; taking a snapshot to replace those"
+                                + " entries. Check the disk"),
+                        request.fromIndex(),
+                        request.peer(),
+                        e);
+                newSnapshot.get().whenComplete((snapshot, failure) -> {
+                    if (failure == null && snapshot.index() >= request.fromIndex()) {
+                        inbox.event(new Event.Loaded(request, List.of()));
+                    } else {
+                        fail(request, e);
+                    }
+                });
             } catch (Throwable e) {
-                inbox.failed("the log could not be read from entry " + request.fromIndex(), e);
+                fail(request, e);
             }
         });
+    }
+
+    private void fail(Effects.Load request, Throwable cause) {
+        inbox.failed("the log could not be read from entry " + request.fromIndex(), cause);
     }
 
     /**
@@ -107,7 +129,7 @@ public final class BackgroundWorker extends SignalledWorker {
                         e);
                 observers.publish(
                         new NodeEvent.SnapshotFailed(request.snapshot().index(), request.peer(), String.valueOf(e)));
-                snapshotUnreadable.run();
+                newSnapshot.get();
             }
             inbox.event(new Event.ChunkRead(request, chunk));
         });

@@ -12,6 +12,7 @@ import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.sim.node.ObservedProcess;
 import io.jangada.testkit.sim.node.SimNetwork;
 import io.jangada.testkit.sim.node.SimNode;
+import io.jangada.testkit.sim.store.ObservedStorage;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ final class CalmGroup {
     /** The latest process of each node. */
     private final Map<NodeId, ObservedProcess> processes = new TreeMap<>();
 
+    private final Map<NodeId, ObservedStorage> logs = new TreeMap<>();
     private final List<CompletableFuture<?>> operations = new ArrayList<>();
 
     /** The goals that the group has not reached yet. */
@@ -77,7 +79,7 @@ final class CalmGroup {
         return new FaultPlan(
                 NODES,
                 timing,
-                Limits.DEFAULT,
+                failure == LastingFailure.UNREADABLE_ENTRY ? Limits.DEFAULT.withMaxTailBytes(1_000) : Limits.DEFAULT,
                 failure.faults(),
                 network,
                 disk,
@@ -97,6 +99,7 @@ final class CalmGroup {
         SimNode node = nodes.get(world.roster().ids().indexOf(id));
         ObservedProcess process = new ObservedProcess(world, node, machine, LocalNodeProcess.start(machine));
         processes.put(id, process);
+        logs.put(id, (ObservedStorage) machine.storage());
         return process;
     }
 
@@ -166,6 +169,10 @@ final class CalmGroup {
     /** Returns the latest process of a node that has started. */
     ObservedProcess processOf(SimNode node) {
         return Objects.requireNonNull(processes.get(node.id()));
+    }
+
+    ObservedStorage storageOf(SimNode node) {
+        return Objects.requireNonNull(logs.get(node.id()));
     }
 
     /** Returns the latest committed membership. */

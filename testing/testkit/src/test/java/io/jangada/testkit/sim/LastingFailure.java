@@ -75,7 +75,9 @@ enum LastingFailure {
     /** All processes are paused most of the time. */
     ALL_LIMP,
     /** The leader ends before a follower has its answers. That follower receives its commands in a snapshot. */
-    UNANSWERED_IN_A_SNAPSHOT;
+    UNANSWERED_IN_A_SNAPSHOT,
+    /** The disk of the leader has damaged an applied entry that two returning followers need. */
+    UNREADABLE_ENTRY;
 
     /** Returns the faults that the nodes and the checkers must expect. */
     Set<Fault> faults() {
@@ -116,7 +118,7 @@ enum LastingFailure {
                 Long.MAX_VALUE,
                 0,
                 slow ? 3 * chunkBytes : 0,
-                new SnapshotLimits(0, chunkBytes, bytesPerSecond),
+                new SnapshotLimits(this == UNREADABLE_ENTRY ? 100_000 : 0, chunkBytes, bytesPerSecond),
                 10,
                 false);
     }
@@ -174,6 +176,7 @@ enum LastingFailure {
             case HUNG_STATE_MACHINE -> state::hangStateMachine;
             case HUNG_LEADER -> state::hangStateMachineOfLeader;
             case TWO_SLOW_TRANSFERS -> state::transferSlowly;
+            case UNREADABLE_ENTRY -> state::damageEntryOfLeader;
             case PAUSED_READERS -> state::pauseReaders;
             case ISOLATION_IN_A_RESTORE -> state::isolateInRestore;
             case KILLED_LEADER -> new LeaderFailures(group)::kill;

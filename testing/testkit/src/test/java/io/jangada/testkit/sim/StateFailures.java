@@ -91,6 +91,24 @@ final class StateFailures {
         group.after(0.5, () -> awaitCommits(absent, () -> caughtUp.complete(true)));
     }
 
+    /** In half of the runs, the leader has a snapshot that ends before the damaged entry. */
+    void damageEntryOfLeader() {
+        SimNode leader = group.leader();
+        List<SimNode> absent = group.othersThan(leader).subList(0, 2);
+        absent.forEach(node -> node.crash(true));
+        if (chance.chance(0.5)) {
+            group.call(leader, group.nanos(0.25), RaftNode::takeSnapshot);
+        }
+        group.after(0.5, () -> {
+            long index = group.world().checks().committed();
+            group.after(1, () -> {
+                group.storageOf(leader).makeUnreadable(index);
+                absent.forEach(node -> group.after(group.between(0, 1), node::restart));
+                awaitCommits(absent, () -> {});
+            });
+        });
+    }
+
     /** Requires that these nodes commit all entries that are committed now. Then runs the next step. */
     private void awaitCommits(List<SimNode> nodes, Runnable next) {
         long index = group.world().checks().committed();

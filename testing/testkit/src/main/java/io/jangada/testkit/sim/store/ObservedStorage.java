@@ -25,6 +25,7 @@ public final class ObservedStorage implements Storage {
     private final Pause pause;
     private final Consumer<Boolean> afterSync;
     private boolean hasUnsyncedBatches;
+    private long unreadableIndex;
 
     /** @param afterSync gets whether a completed sync had only a checkpoint */
     public ObservedStorage(NodeId node, Storage storage, Pause pause, Consumer<Boolean> afterSync, SimWorld world) {
@@ -77,7 +78,16 @@ public final class ObservedStorage implements Storage {
 
     @Override
     public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
-        return storage.read(fromIndex, toIndex, maxBytes);
+        List<Entry> entries = storage.read(fromIndex, toIndex, maxBytes);
+        if (fromIndex <= unreadableIndex && unreadableIndex < fromIndex + entries.size()) {
+            throw new IOException("entry " + unreadableIndex + " is damaged");
+        }
+        return entries;
+    }
+
+    /** Lets each read of this entry fail until the next start. */
+    public void makeUnreadable(long index) {
+        unreadableIndex = index;
     }
 
     @Override
