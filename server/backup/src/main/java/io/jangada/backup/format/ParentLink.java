@@ -1,6 +1,11 @@
 package io.jangada.backup.format;
 
+import io.jangada.backup.store.ObjectStore;
+import java.io.IOException;
 import java.time.DateTimeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +19,20 @@ public record ParentLink(String parent, ArchivePoint point) {
 
     public static String folder(String timeline) {
         return timeline + "/parents/";
+    }
+
+    /** Returns the folder with the ends of chains that the cluster of this timeline has seen. They are no parents. */
+    public static String endsFolder(String timeline) {
+        return timeline + "/ends/";
+    }
+
+    public static List<ParentLink> list(ObjectStore store, String folder) throws IOException {
+        List<ParentLink> all = new ArrayList<>();
+        store.list(folder, "", (name, bytes) -> {
+            Optional.ofNullable(parse(name)).ifPresent(all::add);
+            return true;
+        });
+        return all;
     }
 
     /** Returns null if this is not the name of a link. */

@@ -173,6 +173,8 @@ public final class ArchiveTimeline {
     /** Deletes the objects that servers have written. After an interruption, the timeline still has its end. */
     public void delete(ObjectStore objects, ReplayReport report) throws IOException {
         List<String> paths = new ArrayList<>();
+        String ends = ParentLink.endsFolder(name.toString());
+        ParentLink.list(objects, ends).forEach(link -> paths.add(ends + link.name()));
         sizes.keySet().stream()
                 .sorted(Comparator.comparing(ArchiveObject::to, ORDER))
                 .forEach(object -> paths.add(object.path()));

@@ -51,6 +51,7 @@ final class FullBackups {
     private @Nullable ArchiveObject checked;
     private boolean checksSoon;
     private final Retention retention;
+    private final LostObjects lost;
 
     /** The requests of operators are numbered. The numbers of two processes differ. */
     private final long firstTicket;
@@ -77,6 +78,7 @@ final class FullBackups {
     FullBackups(ArchiveSettings settings, ObjectStore objects, RecordingStore source, Executor background) {
         this.background = background;
         this.retention = new Retention(objects, settings, source.clock);
+        this.lost = new LostObjects(objects, settings, source.clock);
         this.firstTicket = source.clock.epochMillis() << 20;
         this.requested = new AtomicLong(firstTicket);
         this.served = firstTicket;
@@ -101,7 +103,7 @@ final class FullBackups {
     }
 
     long losses() {
-        return retention.losses();
+        return lost.losses();
     }
 
     /** Returns the failure of the last work, or empty. */
@@ -250,12 +252,17 @@ final class FullBackups {
             start(upkeepProblem, () -> {
                 if (isBaseOf(head)
                         && full.to().index() <= head.to().index()
-                        && !retention.leadsTo(List.of(full), head, true)) {
+                        && !lost.leadsTo(List.of(full), head, true)) {
                     LOG.warn("an object after {} is missing or has other keys, so a full backup follows", full.to());
                     unusable = full;
                 }
                 if (isDue) {
-                    retention.apply(head);
+                    try {
+                        lost.check(head);
+                    } finally {
+                        // The check can fail because the store is full.
+                        retention.apply(head);
+                    }
                     upkeepProblem.text = "";
                 }
             });
