@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -89,10 +90,13 @@ final class LostObjects {
                 }
             }
         }
+        // Each timeline has its own records, so that they outlast the deletion of an ancestor.
+        String folder = ParentLink.endsFolder(head.timeline());
+        Set<ParentLink> own = new HashSet<>(ParentLink.list(objects, folder));
         for (ArchiveObject end : ends) {
             ParentLink link = new ParentLink(end.timeline(), end.to());
-            if (!end.isPoint() && end.to().timeMillis() > sinceMillis && !recorded.contains(link)) {
-                objects.create(ParentLink.endsFolder(head.timeline()) + link.name(), ObjectContent.EMPTY);
+            if (!end.isPoint() && end.to().timeMillis() > sinceMillis && !own.contains(link)) {
+                objects.create(folder + link.name(), ObjectContent.EMPTY);
             }
         }
     }
@@ -109,10 +113,12 @@ final class LostObjects {
                 clusters.keySet().stream()
                         .filter(name -> cluster.equals(clusters.get(name)))
                         .forEach(open::add);
-                List<ParentLink> parents = ParentLink.list(objects, ParentLink.folder(next));
-                parents.forEach(link -> open.add(link.parent()));
-                recorded.addAll(parents);
-                recorded.addAll(ParentLink.list(objects, ParentLink.endsFolder(next)));
+                for (String folder : List.of(ParentLink.folder(next), ParentLink.endsFolder(next))) {
+                    for (ParentLink link : ParentLink.list(objects, folder)) {
+                        recorded.add(link);
+                        open.add(link.parent());
+                    }
+                }
             }
         }
         return found;

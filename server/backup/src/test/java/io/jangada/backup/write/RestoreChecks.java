@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -220,7 +221,7 @@ final class RestoreChecks implements ReplayReport {
             for (ArchiveTimeline timeline : archive.timelines()) {
                 for (ArchiveSpan span : timeline.spans()) {
                     List<ArchiveObject> segments = span.segments();
-                    if (!segments.isEmpty() && span.last().revision() < last.revision) {
+                    if (!segments.isEmpty() && span.last().revision() < last.revision && !looksExpired(timeline)) {
                         needed.addAll(List.of(span.fulls().get(0), segments.get(0), segments.get(segments.size() - 1)));
                     }
                 }
@@ -229,9 +230,19 @@ final class RestoreChecks implements ReplayReport {
         needed.removeIf(object -> !last.includes(
                         requireNonNull(world.bucket.objects.get(object.path())).step())
                 || requireNonNull(world.bucket.objects.get(object.path())).writer().isDrill
-                || object.to().timeMillis() < ArchiveSimulation.START_MILLIS
                 || hasTwin(object));
         return needed;
+    }
+
+    /** Returns whether a wrong clock has dated objects before the retention. No member can know their true age. */
+    private boolean looksExpired(ArchiveTimeline timeline) {
+        return !world.retention.isZero()
+                && Stream.concat(
+                                timeline.spans().stream()
+                                        .flatMap(ArchiveSpan::objects)
+                                        .map(ArchiveObject::to),
+                                Stream.ofNullable(timeline.end()))
+                        .anyMatch(point -> point.timeMillis() < ArchiveSimulation.START_MILLIS);
     }
 
     /** Returns whether a second member has written an object that ends at the same entry. */
