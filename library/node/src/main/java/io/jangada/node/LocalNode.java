@@ -112,7 +112,12 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.checks = parts.checks;
         this.callbacks = parts.callbacks;
         this.exit = new LeaderExit(this, clock);
-        parts.background.takeSnapshotsWith(applier::takeSnapshot);
+        parts.background.onSnapshotUnreadable(this::takeSnapshot);
+        // A damaged entry that stays in a shared log prevents the deletion of its segments.
+        parts.background.onEntriesUnreadable(() -> applier.takeSnapshot().thenApply(snapshot -> {
+            applier.shrinkLog();
+            return snapshot;
+        }));
     }
 
     /**

@@ -41,6 +41,7 @@ public final class BackgroundWorker extends SignalledWorker {
     private final Observers observers;
     private final Meters meters;
     private final Queue<Runnable> queue = new MpscUnboundedAtomicArrayQueue<>(64);
+    private volatile Runnable snapshotUnreadable = () -> {};
     private volatile Supplier<CompletableFuture<SnapshotMeta>> newSnapshot = CompletableFuture::new;
 
     public BackgroundWorker(
@@ -53,8 +54,13 @@ public final class BackgroundWorker extends SignalledWorker {
         this.meters = meters;
     }
 
-    /** Sets the source of the snapshots that replace unreadable data. It is called on this worker's thread. */
-    public void takeSnapshotsWith(Supplier<CompletableFuture<SnapshotMeta>> source) {
+    /** Sets the callback that runs, on this worker's thread, when the newest snapshot cannot be read for a follower. */
+    public void onSnapshotUnreadable(Runnable callback) {
+        snapshotUnreadable = callback;
+    }
+
+    /** Sets the source of the snapshots that replace unreadable entries. It is called on this worker's thread. */
+    public void onEntriesUnreadable(Supplier<CompletableFuture<SnapshotMeta>> source) {
         newSnapshot = source;
     }
 
@@ -129,7 +135,7 @@ public final class BackgroundWorker extends SignalledWorker {
                         e);
                 observers.publish(
                         new NodeEvent.SnapshotFailed(request.snapshot().index(), request.peer(), String.valueOf(e)));
-                newSnapshot.get();
+                snapshotUnreadable.run();
             }
             inbox.event(new Event.ChunkRead(request, chunk));
         });

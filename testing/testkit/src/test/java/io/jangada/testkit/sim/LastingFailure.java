@@ -118,7 +118,8 @@ enum LastingFailure {
                 Long.MAX_VALUE,
                 0,
                 slow ? 3 * chunkBytes : 0,
-                new SnapshotLimits(this == UNREADABLE_ENTRY ? 100_000 : 0, chunkBytes, bytesPerSecond),
+                new SnapshotLimits(
+                        this == UNREADABLE_ENTRY && chance.chance(0.5) ? 100_000 : 0, chunkBytes, bytesPerSecond),
                 10,
                 false);
     }

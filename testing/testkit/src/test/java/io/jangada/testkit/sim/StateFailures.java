@@ -100,12 +100,20 @@ final class StateFailures {
             group.call(leader, group.nanos(0.25), RaftNode::takeSnapshot);
         }
         group.after(0.5, () -> {
-            long index = group.world().checks().committed();
-            group.after(1, () -> {
-                group.storageOf(leader).makeUnreadable(index);
-                absent.forEach(node -> group.after(group.between(0, 1), node::restart));
-                awaitCommits(absent, () -> {});
-            });
+            long index = group.world().checks().committed() + 1;
+            group.await(
+                    "the entry has left the memory",
+                    () -> group.world().checks().committed() > index + 100,
+                    () -> {
+                        group.storageOf(leader).makeUnreadable(index);
+                        absent.forEach(node -> group.after(group.between(0, 1), node::restart));
+                        awaitCommits(
+                                absent,
+                                () -> group.await(
+                                        "the leader has compacted the damaged entry",
+                                        () -> CalmGroup.reports(
+                                                leader, status -> status.raft().firstIndex() > index)));
+                    });
         });
     }
 
