@@ -21,6 +21,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -82,7 +83,7 @@ final class LostObjects {
                 previous.put(timeline, contents);
                 // While a timeline changes, an operator deletes it, or its own cluster writes and checks it.
                 boolean isSettled = contents.equals(before);
-                if (isSettled && contents.segments + contents.fulls.size() > 0) {
+                if (isSettled && !isDeleted(timeline, contents)) {
                     checkChains(timeline, contents, points, sinceMillis);
                 }
                 if (isSettled || before == null) {
@@ -122,6 +123,16 @@ final class LostObjects {
             }
         }
         return found;
+    }
+
+    /** Returns whether an operator has deleted the timeline. Empty folders and records of ends can remain. */
+    private boolean isDeleted(String timeline, Contents contents) throws IOException {
+        AtomicBoolean isEmpty = new AtomicBoolean(contents.segments == 0 && contents.fulls.isEmpty());
+        objects.list(ParentLink.folder(timeline), "", (name, bytes) -> {
+            isEmpty.set(false);
+            return false;
+        });
+        return isEmpty.get();
     }
 
     private Contents list(String timeline, long beforeChain) throws IOException {

@@ -2,7 +2,6 @@ package io.jangada.backup.write;
 
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveKeys;
-import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.backup.write.SimulatedBucket.Service;
 import io.jangada.backup.write.SimulatedCluster.Host;
@@ -29,7 +28,6 @@ final class ArchiveSimulation implements Clock {
     static final ArchiveUrl URL = ArchiveUrl.parse("file:/simulated");
 
     private static final long CHAOS_MILLIS = 25_000;
-    private static final long TWO_CHECKS_MILLIS = 80_000;
 
     /** The kinds of faults. A seed draws some of them. */
     enum Trouble {
@@ -165,36 +163,17 @@ final class ArchiveSimulation implements Clock {
         pass(CHAOS_MILLIS + (has(Trouble.LOST_OBJECT, Trouble.LYING_STORE) ? 80_000 : 28_000));
         checks.restoresAreExact(8);
         checks.archiveIsComplete();
-        if (retention.isZero() || retention.toMinutes() > 10) {
-            loseOldMoment();
-        }
+        new LossChecks(this).run();
     }
 
-    /** Deletes an object of a finished chain while the cluster is down, and requires an alert. */
-    private void loseOldMoment() throws IOException {
-        List<ArchiveObject> needed = checks.neededByFinishedChains();
-        if (needed.isEmpty()) {
-            return;
-        }
-        boolean alertOfFaults = gapAlert;
-        pass(TWO_CHECKS_MILLIS);
-        cluster.hosts.forEach(Host::kill);
-        String name = chance.pick(needed).path();
-        trace("the store loses " + name);
-        bucket.objects.remove(name);
-        gapAlert = false;
-        cluster.start();
-        pass(TWO_CHECKS_MILLIS);
-        if (!gapAlert) {
-            throw new AssertionError("no member reports the loss of " + name);
-        }
-        gapAlert = alertOfFaults;
-    }
-
-    private void load(SimulatedCluster target) {
+    void propose(SimulatedCluster target) {
         target.leader()
                 .ifPresent(leader ->
                         leader.node.propose(KvCommands.encode(history.nextRequest(chance, leader.store.revision()))));
+    }
+
+    private void load(SimulatedCluster target) {
+        propose(target);
         long pause = chance.exponential(chance.chance(0.04) ? 4_000 : 200);
         if (epochMillis() + pause < START_MILLIS + CHAOS_MILLIS + 14_000) {
             after(pause, () -> load(target));

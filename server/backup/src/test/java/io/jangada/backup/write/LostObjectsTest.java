@@ -60,6 +60,10 @@ final class LostObjectsTest extends WithRigs {
         }
 
         assertThat(leader.losses() + archive.lossesOfANewLeader()).isZero();
+        archive.member.objects.create(ParentLink.folder(OLD) + ParentLink.MARKER, ObjectContent.EMPTY);
+        assertThat(archive.lossesOfANewLeader())
+                .as("losses if only the data is gone")
+                .isOne();
     }
 
     private final class Archive {

@@ -3,10 +3,7 @@ package io.jangada.backup.write;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.backup.format.ArchiveKeys;
-import io.jangada.backup.format.ArchiveObject;
-import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.read.ArchiveReplay;
-import io.jangada.backup.read.ArchiveSpan;
 import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.ReplayReport;
@@ -18,10 +15,8 @@ import io.jangada.backup.write.ArchiveSimulation.Trouble;
 import io.jangada.backup.write.SimulatedHistory.Step;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +43,7 @@ final class RestoreChecks implements ReplayReport {
         this.world = world;
     }
 
-    private BackupArchive open(ArchiveKeys keys) throws IOException {
+    BackupArchive open(ArchiveKeys keys) throws IOException {
         return BackupArchive.open(
                 ArchiveSimulation.URL, new ObjectDownloads(world.bucket, Runnable::run, pause -> {}), keys, world);
     }
@@ -199,7 +194,7 @@ final class RestoreChecks implements ReplayReport {
             require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
             // A wrong clock causes an alert, but must not cause a loss.
             if (!(alert && (mayLose || world.has(Trouble.OLD_IMAGE)))) {
-                // The alert for another timeline takes longer, so the last phase of the run checks it.
+                // The alert for another timeline takes longer. LossChecks requires it.
                 requireRetention(
                         archive,
                         last,
@@ -211,48 +206,6 @@ final class RestoreChecks implements ReplayReport {
         } catch (ArchiveException e) {
             throw new AssertionError("a restore fails without an alert: " + e.getMessage(), e);
         }
-    }
-
-    /** Returns the first and last objects of finished chains, if a moment of the cluster's history needs them. */
-    List<ArchiveObject> neededByFinishedChains() throws IOException {
-        Step last = world.cluster.leader().orElseThrow().step;
-        List<ArchiveObject> needed = new ArrayList<>();
-        try (BackupArchive archive = open(ArchiveKeys.NONE)) {
-            for (ArchiveTimeline timeline : archive.timelines()) {
-                for (ArchiveSpan span : timeline.spans()) {
-                    List<ArchiveObject> segments = span.segments();
-                    if (!segments.isEmpty() && span.last().revision() < last.revision && !looksExpired(timeline)) {
-                        needed.addAll(List.of(span.fulls().get(0), segments.get(0), segments.get(segments.size() - 1)));
-                    }
-                }
-            }
-        }
-        needed.removeIf(object -> !last.includes(
-                        requireNonNull(world.bucket.objects.get(object.path())).step())
-                || requireNonNull(world.bucket.objects.get(object.path())).writer().isDrill
-                || hasTwin(object));
-        return needed;
-    }
-
-    /** Returns whether a wrong clock has dated objects before the retention. No member can know their true age. */
-    private boolean looksExpired(ArchiveTimeline timeline) {
-        return !world.retention.isZero()
-                && Stream.concat(
-                                timeline.spans().stream()
-                                        .flatMap(ArchiveSpan::objects)
-                                        .map(ArchiveObject::to),
-                                Stream.ofNullable(timeline.end()))
-                        .anyMatch(point -> point.timeMillis() < ArchiveSimulation.START_MILLIS);
-    }
-
-    /** Returns whether a second member has written an object that ends at the same entry. */
-    private boolean hasTwin(ArchiveObject object) {
-        String prefix = object.kind().folder(object.timeline())
-                + ArchivePoint.namesAt(object.to().index());
-        return world.bucket.objects.keySet().stream()
-                        .filter(name -> name.startsWith(prefix))
-                        .count()
-                > 1;
     }
 
     private void requireRetention(BackupArchive archive, Step last, long startMillis, @Nullable ArchiveTimeline named)

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** An object store in virtual time. Other events happen during its calls. As a store, it is the view of a command. */
-final class SimulatedBucket implements ObjectStore {
+class SimulatedBucket implements ObjectStore {
     /** The behavior of the store for one member. */
     enum Service {
         NORMAL,
@@ -108,6 +108,21 @@ final class SimulatedBucket implements ObjectStore {
 
     @Override
     public void close() {}
+
+    /** Returns a view that lists the objects, and ignores writes. */
+    ObjectStore withoutWrites() {
+        return new SimulatedBucket(world) {
+            @Override
+            public boolean create(String name, ObjectContent content) {
+                return true;
+            }
+
+            @Override
+            public void list(String folder, String after, Visitor visitor) throws IOException {
+                SimulatedBucket.this.list(folder, after, visitor);
+            }
+        };
+    }
 
     /** The view of one process. */
     final class Access implements ObjectStore {
