@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.coordination.Coordination;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
 import io.jangada.ports.FreePorts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -183,11 +185,16 @@ class ListedStarterTest {
 
     @Test
     void aBuilderBecomesAnObjectThatClosesWithASnapshot() {
+        long applied = 0;
         for (long run = 1; run <= 2; run++) {
             try (var running = application(Tally.class, first, first).run("--jangada-coordination.enabled=false")) {
-                assertThat(running.getBean(LongSupplier.class).getAsLong()).isEqualTo(run);
-                assertThat(running.getBean(RaftNode.class).newestSnapshot().isPresent())
-                        .isEqualTo(run == 2);
+                RaftNode<?> node = running.getBean(RaftNode.class);
+                assertThat(node.newestSnapshot().map(SnapshotMeta::index).orElse(0L))
+                        .isGreaterThanOrEqualTo(applied);
+                // The first command of an object causes a snapshot too.
+                LongSupplier next = running.getBean(LongSupplier.class);
+                assertThat(List.of(next.getAsLong(), next.getAsLong())).containsExactly(2 * run - 1, 2 * run);
+                applied = node.status().appliedIndex();
                 assertThat(running.containsBean("jangadaHealthIndicator")).isTrue();
             }
         }
