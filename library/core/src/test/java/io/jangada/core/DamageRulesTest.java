@@ -23,6 +23,8 @@ import io.jangada.core.step.Event;
 import io.jangada.core.step.WriteBatch.SalvageFate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Single rules for a damaged log in term 6. Entries 1@1 and 2@1 are intact, and a gap follows them. */
 class DamageRulesTest {
@@ -117,5 +119,16 @@ class DamageRulesTest {
         assertThat(responseTo(Core.command(5, 3))).isEmpty();
         assertThat(responseTo(Core.command(5, 4), Core.command(6, 4), Core.command(7, 5)))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10", "12, 10", "12, 11", "12, 12"})
+    void aReplacedSnapshotEndsTheDamageWithoutFurtherEntries(long lastIndex, long snapshotIndex) {
+        List<TermStart> terms = lastIndex == 10 ? List.of() : List.of(new TermStart(11, 3));
+        Core core = Core.recovered(new Recovered(new LogState(TERM, 11, lastIndex, 3, terms, List.of()), 0));
+        SnapshotRequest request = new SnapshotRequest(A, ME, 6, Core.snapshot(snapshotIndex, 3), 100, new byte[0]);
+        core.step(new Event.ChunkStaged(request, SnapshotOutcome.INSTALLED, 100));
+        core.sync();
+        assertThat(core.raft.status().damage().isNone()).isTrue();
     }
 }

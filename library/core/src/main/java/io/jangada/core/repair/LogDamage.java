@@ -270,6 +270,10 @@ public final class LogDamage {
         writes.resetTo(snapshot);
         memberships.resetTo(MembershipLog.base(snapshot, config.membership()));
         continueAfter(snapshot, lastIndex);
+        if (writes.latestSequence() == writes.persistedSequence()) {
+            // The snapshot has needed no write. In an idle group, none follows that could end the damage.
+            clearIfRegained();
+        }
     }
 
     private void continueAfter(SnapshotMeta snapshot, long previousLastIndex) {
