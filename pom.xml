@@ -754,6 +754,8 @@
       <id>release-tests</id>
       <properties>
         <jangada.excluded.tags>!release | long</jangada.excluded.tags>
+        <!-- Each planted bug loads a copy of the classes. Their code exceeds the 48 MiB of the short runs. -->
+        <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options" -XX:ReservedCodeCacheSize=1g</jangada.test.jit>
         <jangada.test.checks>${jangada.checks}</jangada.test.checks>
       </properties>
     </profile>
