@@ -145,6 +145,19 @@ public final class Raft {
                 : roles.log().termAt(index);
     }
 
+    /**
+     * Requests a committed entry that the disk cannot read from the other members. Repeat the call regularly, and after
+     * each {@link io.jangada.core.message.RepairResponse}. If the leader lacks the entry, this node stores a snapshot
+     * of the leader instead, which the caller must restore even without {@link Effects#install()}.
+     *
+     * @param index the entry, or 0 to end the request
+     * @param effects receives only {@linkplain Effects#messages() messages}
+     * @return consecutive entries from this index on; empty until a member has sent them
+     */
+    public List<Entry> fetch(long index, long nowNanos, Effects effects) {
+        return roles.fetch(index, nowNanos, effects);
+    }
+
     /** Returns the weight of the entries in memory. */
     public long bytesInMemory() {
         return roles.log().bytesInMemory();

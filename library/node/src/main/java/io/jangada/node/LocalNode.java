@@ -113,11 +113,6 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.callbacks = parts.callbacks;
         this.exit = new LeaderExit(this, clock);
         parts.background.onSnapshotUnreadable(this::takeSnapshot);
-        // A damaged entry that stays in a shared log prevents the deletion of its segments.
-        parts.background.onEntriesUnreadable(() -> applier.takeSnapshot().thenApply(snapshot -> {
-            applier.shrinkLog();
-            return snapshot;
-        }));
     }
 
     /**
@@ -304,7 +299,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         if (failure != null) {
             return writer.failed(failure.toException());
         }
-        CompletableFuture<SnapshotMeta> taken = applier.takeSnapshot(callbacks);
+        CompletableFuture<SnapshotMeta> taken = applier.trigger.request(callbacks);
         lifecycle.requestQueued();
         return taken;
     }

@@ -85,7 +85,7 @@ final class NodeWiring<R extends @Nullable Object> {
 
         LocalDigests digests = new LocalDigests(stateMachine, inbox::wake, clock);
         ComparisonBudget budget = host == null ? new ComparisonBudget() : host.budget();
-        this.background = new BackgroundWorker(ports.storage(), ports.snapshots(), inbox, observers, meters);
+        this.background = new BackgroundWorker(stores.log(), ports.snapshots(), inbox, observers, meters);
         FolderMarks marks = new FolderMarks(setup == null ? null : setup.folder(), background::submit, inbox);
         var shared = new ReplicaChecks.Parts(inbox, ports.snapshots(), observers, callbacks, budget, marks, clock);
         this.checks = new ReplicaChecks(raft, config::current, digests, shared, seed);
@@ -93,7 +93,7 @@ final class NodeWiring<R extends @Nullable Object> {
         SnapshotTrigger trigger =
                 new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
         Journal journal = new Journal(ports.storage(), inbox, meters, clock);
-        EntrySkips skips = new EntrySkips(initial.group(), ports.storage(), checks.skips, marks);
+        EntrySkips skips = new EntrySkips(initial.group(), stores, checks.skips, marks);
         this.applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters, skips);
 
         OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);

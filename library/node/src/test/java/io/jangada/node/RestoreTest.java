@@ -18,6 +18,7 @@ import io.jangada.api.error.TransferFailedException;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.PreVoteRequest;
+import io.jangada.core.message.RepairRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.NodeId;
@@ -163,6 +164,28 @@ class RestoreTest {
         assertThat(failureOf(restore.future()))
                 .isInstanceOf(SnapshotFailedException.class)
                 .hasMessageContaining("Check the disk of the leader");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowerThatCannotReadThePiecesServesNoPartialState(boolean diskRecovers) {
+        LocalNode<String> follower = group.followerOf(leader);
+        halfRestore(MINUTE);
+        group.storage(id(follower)).failReads = true;
+        group.lost = message -> message instanceof RepairRequest;
+        read(2);
+        CompletableFuture<List<String>> state = read(follower, ReadLevel.LOCAL);
+        group.pass(200);
+        assertThat(state).isNotDone();
+        assertThat(follower.status().waitingFor()).contains("cannot read");
+
+        group.storage(id(follower)).failReads = !diskRecovers;
+        group.lost = message -> diskRecovers && message instanceof RepairRequest;
+        group.pass(2_000);
+
+        assertThat(state).isCompletedWithValue(List.of("a", "b"));
+        group.storage(id(follower)).failReads = false;
+        assertServes("a", "b");
     }
 
     @Test

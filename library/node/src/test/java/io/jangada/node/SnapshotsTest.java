@@ -208,14 +208,14 @@ class SnapshotsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, true, RUNNING", "4, true, FAILED", "3, false, FAILED"})
-    void anUnreadableEntryStopsTheNodeOnlyIfNoSnapshotCanReplaceIt(long index, boolean givesSnapshots, Health health) {
+    @CsvSource({"3, true", "4, true", "3, false"})
+    void anUnreadableEntryDoesNotStopTheNode(long index, boolean givesSnapshots) {
         propose(2);
         machine.givesSnapshots = givesSnapshots;
         group.storage(FIRST).failReads = true;
         BackgroundWorker background = (BackgroundWorker) node.workers().get(3);
         background.load(new Effects.Load(NodeId.of(2), node.status().raft().term(), index, index, 100));
         group.settle();
-        assertThat(node.status().health()).isEqualTo(health);
+        assertThat(node.status().health()).isEqualTo(Health.RUNNING);
     }
 }

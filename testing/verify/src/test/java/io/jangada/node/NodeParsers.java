@@ -6,6 +6,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.node.apply.LoggedBackup;
+import io.jangada.node.disk.LogReads;
 
 /** Gives the fuzz tests access to the formats that only this package reads. */
 public final class NodeParsers {
@@ -20,7 +21,7 @@ public final class NodeParsers {
         if (entry.type() == EntryType.MEMBERSHIP) {
             MembershipCodec.decode(entry.payload());
         } else if (LoggedBackup.isPiece(entry)) {
-            new LoggedBackup(log, entry.index()).add(entry);
+            new LoggedBackup(new LogReads(log), entry.index()).add(entry);
         }
     }
 }

@@ -263,7 +263,7 @@ public final class Replicator {
         peer.setLoading(false);
         List<Entry> entries = loaded.entries();
         if (entries.isEmpty()) {
-            // They are compacted or damaged. The next heartbeat sends a snapshot that covers them, or tries again.
+            // The entries are compacted or damaged. The next heartbeat sends a snapshot, or reads them again.
             peer.setUnreadable(loaded.request().fromIndex());
             return;
         }

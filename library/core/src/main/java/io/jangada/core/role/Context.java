@@ -50,6 +50,7 @@ final class Context {
     final MembershipLog memberships;
     final LogDamage damage;
     final LogRepair repair;
+    final EntryFetch fetch = new EntryFetch(this);
     final PeerIncarnations incarnations;
     final PeerHistories histories;
     final Replicas replicas = new Replicas(this);

@@ -184,6 +184,7 @@ final class Follower extends NonLeader {
         AppendCheck check = AppendCheck.of(context.log, message);
         if (check.verdict() == AppendCheck.Verdict.MALFORMED
                 || !history.passes(message)
+                || context.fetch.rejectsAppendAfter(message.prevLogIndex(), leader)
                 || context.disk.space().ignores(check, context.now())) {
             return;
         }
@@ -268,7 +269,8 @@ final class Follower extends NonLeader {
     public void onSnapshotRequest(SnapshotRequest message) {
         heardFromLeader(message.from());
         if (SnapshotReceiver.isWellFormed(message) && history.passes(message)) {
-            context.snapshotReceiver.onRequest(message, context.out());
+            context.snapshotReceiver.onRequest(
+                    message, context.fetch.needsSnapshotUpTo(message.snapshot().index()), context.out());
         }
     }
 

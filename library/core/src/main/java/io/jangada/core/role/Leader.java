@@ -478,5 +478,7 @@ final class Leader extends ActiveRole {
     }
 
     @Override
-    public void onRepairResponse(RepairResponse message) {}
+    public void onRepairResponse(RepairResponse message) {
+        context.fetch.onResponse(message, NodeId.NONE);
+    }
 }

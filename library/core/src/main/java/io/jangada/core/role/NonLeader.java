@@ -115,6 +115,7 @@ abstract sealed class NonLeader extends ActiveRole permits Follower, AbstractCan
     @Override
     public final void onRepairResponse(RepairResponse message) {
         context.repair(message);
+        context.fetch.onResponse(message, leader());
     }
 
     @Override

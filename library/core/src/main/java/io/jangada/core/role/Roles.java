@@ -8,6 +8,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Damage;
 import io.jangada.core.model.DiskStall;
+import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -116,6 +117,11 @@ public final class Roles {
             lastApplicable = applicable;
             effects.applyTo(applicable);
         }
+    }
+
+    /** See {@link EntryFetch}. */
+    public List<Entry> fetch(long index, long nowNanos, Effects effects) {
+        return context.fetch.poll(index, nowNanos, effects);
     }
 
     /** See {@link Replicas}. */

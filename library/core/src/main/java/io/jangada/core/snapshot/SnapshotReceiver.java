@@ -36,10 +36,14 @@ public final class SnapshotReceiver {
         this.installer = installer;
     }
 
-    /** Handles a well-formed chunk from the leader of the current term, which contradicts no committed entry. */
-    public void onRequest(SnapshotRequest request, Effects out) {
+    /**
+     * Handles a well-formed chunk from the leader of the current term, which contradicts no committed entry.
+     *
+     * @param coversDamage whether the snapshot covers an entry that the disk cannot read
+     */
+    public void onRequest(SnapshotRequest request, boolean coversDamage, Effects out) {
         SnapshotMeta snapshot = request.snapshot();
-        if (log.matches(snapshot.index(), snapshot.term()) && !compactsWitness(snapshot)) {
+        if (log.matches(snapshot.index(), snapshot.term()) && !compactsWitness(snapshot) && !coversDamage) {
             // The log already has all its entries. They are committed, because a snapshot covers them.
             log.commitTo(snapshot.index());
             respond(request, SnapshotOutcome.NOT_NEEDED, 0, writes.hardStateSequence(), out);

@@ -7,8 +7,8 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.disk.UnreadableEntryException;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.observe.ApplyTimer;
 import io.jangada.node.observe.Meters;
@@ -16,16 +16,14 @@ import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestErrors;
-import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.Outbox;
 import io.jangada.node.thread.SignalledWorker;
 import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,15 +46,15 @@ public final class Applier<R> extends SignalledWorker {
 
     public final EntrySkips skips;
     public final CommandChecks commands;
+    public final SnapshotTrigger trigger;
     final MachineCalls<R> machine;
     private final Stores ports;
     private final Inbox<R> inbox;
-    private final SnapshotTrigger trigger;
     private final LocalDigests digests;
     private final StateRestorer restorer;
     private final UserCalls calls = new UserCalls();
     private final ApplyQueue<R> queue = new ApplyQueue<>();
-    private final Queue<ApplyQueue.Commit<R>> commits = new ArrayDeque<>(1);
+    private final Deque<ApplyQueue.Commit<R>> commits = new ArrayDeque<>(1);
     private final WaitingRequests<R> requests;
     private final ApplyTimer timer;
     private final AtomicLong entryBytes = new AtomicLong();
@@ -69,6 +67,7 @@ public final class Applier<R> extends SignalledWorker {
     /** The last entry whose effects are visible: its batch is complete. */
     private volatile long appliedIndex;
 
+    private volatile @Nullable UnreadableEntryException unreadable;
     private @Nullable Failure failure;
 
     public Applier(
@@ -95,7 +94,7 @@ public final class Applier<R> extends SignalledWorker {
         this.timer = new ApplyTimer(meters);
         this.lastIndex = start.stateMachineIndex();
         this.appliedIndex = start.stateMachineIndex();
-        trigger.onWritten(this::wake);
+        trigger.onWork(this::wake);
         trigger.mayBeSkipped = skips::mayBeSkipped;
         SnapshotMeta restore = start.restore();
         if (restore != null) {
@@ -144,37 +143,9 @@ public final class Applier<R> extends SignalledWorker {
         return machine.isWitness();
     }
 
-    /**
-     * Requests a snapshot. Thread-safe.
-     *
-     * @param callbacks runs the callbacks of the returned future
-     */
-    public CompletableFuture<SnapshotMeta> takeSnapshot(CallbackExecutor callbacks) {
-        CompletableFuture<SnapshotMeta> taken = trigger.request(callbacks);
-        wake();
-        return taken;
-    }
-
-    /** Requests a snapshot. The callbacks of the future run on a thread of a worker. Thread-safe. */
-    public CompletableFuture<SnapshotMeta> takeSnapshot() {
-        return takeSnapshot(new CallbackExecutor(null));
-    }
-
-    /** Makes the log keep no entries that a snapshot covers, and takes one if that is worthwhile. Thread-safe. */
-    public void shrinkLog() {
-        trigger.shrinkSoon();
-        wake();
-    }
-
-    /** Changes the policy for snapshots. Thread-safe. */
-    public void setSnapshotPolicy(SnapshotPolicy policy) {
-        trigger.setPolicy(policy);
-        wake();
-    }
-
-    /** Fails the requests for snapshots that have not begun, because the node is closed. Thread-safe. */
-    public void failSnapshotRequests() {
-        trigger.failAll(RequestErrors::closed);
+    /** Returns the entry for which this worker waits, or null. Thread-safe. */
+    public @Nullable UnreadableEntryException unreadable() {
+        return unreadable;
     }
 
     /** Fails the requests that wait for a call into user code, because the node is closed. Thread-safe. */
@@ -241,13 +212,14 @@ public final class Applier<R> extends SignalledWorker {
                 }
                 applyCommits();
             }
-            if (restorer.isOpen()) {
+            retryUnreadable();
+            if (restorer.isOpen() && unreadable == null) {
                 runTrial();
             }
             endBatch();
             inbox.memory().update();
             trigger.overdue.check(appliedIndex, nowNanos);
-            if (skips.isOpen() || commands.isInDoubt()) {
+            if (skips.isOpen() || commands.isInDoubt() || unreadable != null) {
                 return waitForEntries(nowNanos);
             }
             if (restorer.isTentative()) {
@@ -266,8 +238,9 @@ public final class Applier<R> extends SignalledWorker {
     }
 
     private long waitForEntries(long nowNanos) {
-        String why =
-                skips.isOpen() ? "this node waits until its group skips an entry; see its log" : "this node catches up";
+        String why = skips.isOpen()
+                ? "this node waits until its group skips an entry; see its log"
+                : unreadable != null ? "this node cannot read an entry; see its log" : "this node catches up";
         if (commands.isInDoubt()) {
             commands.resolveDoubt(requests.hasCaughtUp(appliedIndex), nowNanos);
         }
@@ -276,12 +249,36 @@ public final class Applier<R> extends SignalledWorker {
     }
 
     private void applyCommits() throws IOException {
-        while (!commits.isEmpty() && skips.search(commits)) {
-            apply(commits.element());
-            if (!skips.waits()) {
-                entryBytes.addAndGet(-GroupMemory.weightOf(commits.remove().entries()));
+        try {
+            while (unreadable == null && !commits.isEmpty() && skips.search(commits)) {
+                apply(commits.element());
+                if (!skips.waits()) {
+                    entryBytes.addAndGet(-GroupMemory.weightOf(commits.remove().entries()));
+                }
             }
+        } catch (UnreadableEntryException e) {
+            unreadable = e;
+            inbox.wake();
         }
+    }
+
+    /** Continues if the awaited entry is readable, or if a snapshot that the core has committed covers it. */
+    private void retryUnreadable() throws IOException {
+        UnreadableEntryException awaited = unreadable;
+        if (awaited == null) {
+            return;
+        }
+        SnapshotMeta newest = ports.snapshots().newest().orElse(null);
+        if (newest != null
+                && newest.index() >= awaited.index
+                && newest.index() <= commits.getLast().toIndex()) {
+            restore(newest);
+        } else if (!ports.log().canRead(awaited.index)) {
+            return;
+        }
+        unreadable = null;
+        inbox.wake();
+        applyCommits();
     }
 
     private void runTrial() throws IOException {
@@ -311,7 +308,7 @@ public final class Applier<R> extends SignalledWorker {
      */
     private void rereadMemberships(long toIndex) throws IOException {
         while (trigger.membershipKnownTo() < toIndex) {
-            List<Entry> entries = ports.storage().read(trigger.membershipKnownTo() + 1, toIndex, READ_BYTES);
+            List<Entry> entries = ports.log().read(trigger.membershipKnownTo() + 1, toIndex, READ_BYTES);
             if (entries.isEmpty()) {
                 return; // A snapshot has replaced them.
             }
@@ -328,7 +325,7 @@ public final class Applier<R> extends SignalledWorker {
 
     private void applyFromDisk(long toIndex) throws IOException {
         while (lastIndex < toIndex && !skips.waits()) {
-            List<Entry> entries = ports.storage().read(lastIndex + 1, toIndex, READ_BYTES);
+            List<Entry> entries = ports.log().read(lastIndex + 1, toIndex, READ_BYTES);
             if (entries.isEmpty()) {
                 // A snapshot from a leader resets the log, possibly before this worker has read the committed entries.
                 Optional<SnapshotMeta> newest = ports.snapshots().newest();
@@ -416,7 +413,7 @@ public final class Applier<R> extends SignalledWorker {
         }
         trigger.batches().end();
         requests.deliverResults();
-        if (commands.isInDoubt()) {
+        if (commands.isInDoubt() || unreadable != null) {
             return;
         }
         if (!restorer.isTentative()) {

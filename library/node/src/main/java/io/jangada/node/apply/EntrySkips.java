@@ -3,12 +3,13 @@ package io.jangada.node.apply;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.GroupId;
-import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.compare.FolderMarks;
 import io.jangada.node.compare.SkipSurvey;
+import io.jangada.node.disk.LogReads;
+import io.jangada.node.disk.UnreadableEntryException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -44,7 +45,7 @@ public final class EntrySkips {
     private static final Pattern MARK = Pattern.compile("SKIPPED-(\\d{1,18})-(\\d{1,18})");
 
     private final GroupId group;
-    private final Storage log;
+    private final LogReads log;
     private final long lastAtStart;
     final SkipSurvey survey;
     final FolderMarks marks;
@@ -58,11 +59,11 @@ public final class EntrySkips {
     private long searchedTo;
     private long searchedTerm;
 
-    public EntrySkips(GroupId group, Storage log, SkipSurvey survey, FolderMarks marks) {
+    public EntrySkips(GroupId group, Stores ports, SkipSurvey survey, FolderMarks marks) {
         this.marks = marks;
         this.group = group;
-        this.log = log;
-        this.lastAtStart = log.recovered().lastIndex();
+        this.log = ports.log();
+        this.lastAtStart = ports.storage().recovered().lastIndex();
         this.survey = survey;
         add(System.getProperty(PROPERTY, ""));
     }
@@ -195,18 +196,25 @@ public final class EntrySkips {
     }
 
     /** Applies a skipped command or a record. Returns false for any other entry. */
-    boolean apply(Entry entry) throws IOException {
+    boolean apply(Entry entry) {
         long target = targetOf(entry);
         if (target != 0 && !skipped.remove(target)) {
             throw new UnusableStateException("the group has skipped the command at index " + target + ", but this node"
                     + " has applied it. Move any storage of its state machine away, and restart it with -D" + PROPERTY
-                    + log.read(target, target, 1).stream()
-                            .map(command -> "=" + settingWith(codeOf(command)))
-                            .findFirst()
-                            .orElse(" of the other members")
+                    + valueToSkip(target)
                     + ". If this error remains, a snapshot contains the command: replace this member");
         }
         return target != 0 || (!skipped.isEmpty() && skipped.contains(entry.index()));
+    }
+
+    private String valueToSkip(long index) {
+        List<Entry> found;
+        try {
+            found = log.read(index, index, 1);
+        } catch (UnreadableEntryException e) {
+            found = List.of();
+        }
+        return found.isEmpty() ? " of the other members" : "=" + settingWith(codeOf(found.get(0)));
     }
 
     private String settingWith(String code) {

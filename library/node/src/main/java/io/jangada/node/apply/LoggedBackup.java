@@ -5,10 +5,11 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
-import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
+import io.jangada.node.disk.LogReads;
+import io.jangada.node.disk.UnreadableEntryException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backup in consecutive entries of the log ({@code docs/internals/formats/log.md}). Only the positions of its files
@@ -29,13 +31,13 @@ public final class LoggedBackup {
     private static final byte PIECE = 1;
     private static final byte DECISION = 2;
 
-    private final Storage log;
+    private final LogReads log;
     private final long firstIndex;
     private final List<LoggedFile> files = new ArrayList<>();
     /** The state machine may read on threads of its own. */
-    private volatile boolean unreadable;
+    private volatile @Nullable Throwable readFailure;
 
-    public LoggedBackup(Storage log, long firstIndex) {
+    public LoggedBackup(LogReads log, long firstIndex) {
         this.log = log;
         this.firstIndex = firstIndex;
     }
@@ -92,7 +94,7 @@ public final class LoggedBackup {
 
     /** Returns whether a read of the log has failed, which says nothing about the backup. */
     boolean isUnreadable() {
-        return unreadable;
+        return readFailure != null;
     }
 
     private byte[] payloadAt(long index) throws IOException {
@@ -103,17 +105,31 @@ public final class LoggedBackup {
             }
             return read.get(0).payload();
         } catch (Throwable e) {
-            unreadable = true;
+            readFailure = e;
             throw e;
         }
     }
 
     /** Passes the backup to a state machine, as the state at this position. */
     void restore(StateMachine<?> machine, SnapshotStore store, long index, long term) throws IOException {
-        if (files.get(0).name.isEmpty()) {
-            machine.restore(index, term, files.get(0).open());
-        } else {
-            SnapshotCalls.restoreFiles(machine, store, index, term, List.copyOf(files));
+        readFailure = null;
+        try {
+            if (files.get(0).name.isEmpty()) {
+                machine.restore(index, term, files.get(0).open());
+            } else {
+                SnapshotCalls.restoreFiles(machine, store, index, term, List.copyOf(files));
+            }
+        } catch (IOException | RuntimeException e) {
+            requireReadable();
+            throw e;
+        }
+        requireReadable();
+    }
+
+    /** The state machine can wrap or ignore the exception of its stream. */
+    private void requireReadable() throws UnreadableEntryException {
+        if (readFailure instanceof UnreadableEntryException damage) {
+            throw damage;
         }
     }
 

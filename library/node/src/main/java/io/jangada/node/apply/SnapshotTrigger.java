@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -64,6 +65,7 @@ public final class SnapshotTrigger {
     /** The index up to which a snapshot is due that leaves no entries in the log; 0 if there is none. */
     private long compactTo;
 
+    private Runnable wake = () -> {};
     private volatile boolean shrinks;
     /** The {@code largeBefore} of a snapshot that must be taken again; -1 if there is none. */
     private volatile long repeated = -1;
@@ -115,16 +117,23 @@ public final class SnapshotTrigger {
         return writer.digests;
     }
 
-    /** Sets the callback that runs when a snapshot has been written, so that the next one can begin. */
-    void onWritten(Runnable callback) {
+    /** Sets the callback that runs after a request, and when a snapshot has been written. */
+    void onWork(Runnable callback) {
+        wake = callback;
         writer.onFinished(callback);
     }
 
+    /** Requests a snapshot. The callbacks of the future run on a thread of a worker. Thread-safe. */
+    public CompletableFuture<SnapshotMeta> request() {
+        return request(new CallbackExecutor(null));
+    }
+
     /** Requests a snapshot. All requests that arrive before it is begun share it. Thread-safe. */
-    RequestFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
+    public CompletableFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
         RequestFuture<SnapshotMeta> future = new RequestFuture<>();
         future.attach(callbacks, null);
         enqueue(future);
+        wake.run();
         return future;
     }
 
@@ -154,9 +163,10 @@ public final class SnapshotTrigger {
         compactTo = toIndex;
     }
 
-    /** See {@link Applier#shrinkLog}. */
-    void shrinkSoon() {
+    /** Makes the log keep no entries that a snapshot covers, and takes one if that is worthwhile. Thread-safe. */
+    public void shrinkLog() {
         shrinks = true;
+        wake.run();
     }
 
     /** Returns the index of the last entry in the state. */
@@ -214,8 +224,9 @@ public final class SnapshotTrigger {
     }
 
     /** Changes the policy. Thread-safe. */
-    void setPolicy(SnapshotPolicy policy) {
+    public void setPolicy(SnapshotPolicy policy) {
         schedule.setPolicy(store instanceof NoSnapshots ? SnapshotPolicy.ON_REQUEST : policy);
+        wake.run();
     }
 
     /** Returns the time at which {@link #batchEnded} must be called even without new entries. */
@@ -289,7 +300,7 @@ public final class SnapshotTrigger {
     }
 
     /** Fails the waiting requests, because no more snapshots will be taken. Thread-safe. */
-    void failAll(Supplier<RaftException> why) {
+    public void failAll(Supplier<RaftException> why) {
         takeRequests().forEach(future -> future.fail(why.get()));
     }
 }

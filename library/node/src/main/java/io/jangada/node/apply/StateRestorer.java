@@ -122,7 +122,7 @@ public final class StateRestorer {
     void apply(Entry entry) throws IOException {
         LoggedBackup backup = open;
         if (LoggedBackup.isPiece(entry)) {
-            open = backup == null ? new LoggedBackup(ports.storage(), entry.index()) : backup;
+            open = backup == null ? new LoggedBackup(ports.log(), entry.index()) : backup;
             open.add(entry);
             return;
         }

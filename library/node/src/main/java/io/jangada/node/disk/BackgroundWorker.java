@@ -4,7 +4,6 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.NodeEvent;
 import io.jangada.api.spi.SnapshotStore;
-import io.jangada.api.spi.Storage;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
@@ -15,12 +14,9 @@ import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.thread.SignalledWorker;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,19 +31,18 @@ public final class BackgroundWorker extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundWorker.class);
     private static final byte[] EMPTY = new byte[0];
 
-    private final Storage storage;
+    public final LogReads log;
     private final SnapshotStore snapshots;
     private final Inbox<?> inbox;
     private final Observers observers;
     private final Meters meters;
     private final Queue<Runnable> queue = new MpscUnboundedAtomicArrayQueue<>(64);
     private volatile Runnable snapshotUnreadable = () -> {};
-    private volatile Supplier<CompletableFuture<SnapshotMeta>> newSnapshot = CompletableFuture::new;
+    private volatile Consumer<UnreadableEntryException> entryUnreadable = failure -> {};
 
-    public BackgroundWorker(
-            Storage storage, SnapshotStore snapshots, Inbox<?> inbox, Observers observers, Meters meters) {
+    public BackgroundWorker(LogReads log, SnapshotStore snapshots, Inbox<?> inbox, Observers observers, Meters meters) {
         super("background");
-        this.storage = storage;
+        this.log = log;
         this.snapshots = snapshots;
         this.inbox = inbox;
         this.observers = observers;
@@ -59,39 +54,30 @@ public final class BackgroundWorker extends SignalledWorker {
         snapshotUnreadable = callback;
     }
 
-    /** Sets the source of the snapshots that replace unreadable entries. It is called on this worker's thread. */
-    public void onEntriesUnreadable(Supplier<CompletableFuture<SnapshotMeta>> source) {
-        newSnapshot = source;
+    /** Sets the callback that runs, on the thread of the loop, when an entry cannot be read for another member. */
+    public void onEntryUnreadable(Consumer<UnreadableEntryException> callback) {
+        entryUnreadable = callback;
     }
 
-    /** Reads entries for a follower. If this fails, a snapshot replaces them. If none can, the node fails. */
+    /** Reads entries for a follower. If the disk cannot read the first one, the result is empty. */
     public void load(Effects.Load request) {
         submit(() -> {
             try {
-                inbox.event(new Event.Loaded(
-                        request, storage.read(request.fromIndex(), request.toIndex(), request.maxBytes())));
-            } catch (IOException | UncheckedIOException e) {
-                LOG.warn(
-                        inGroup("cannot read the log from entry {} for node {}; taking a snapshot to replace those"
-                                + " entries. Check the disk"),
-                        request.fromIndex(),
-                        request.peer(),
-                        e);
-                newSnapshot.get().whenComplete((snapshot, failure) -> {
-                    if (failure == null && snapshot.index() >= request.fromIndex()) {
-                        inbox.event(new Event.Loaded(request, List.of()));
-                    } else {
-                        fail(request, e);
-                    }
-                });
+                inbox.event(
+                        new Event.Loaded(request, read(request.fromIndex(), request.toIndex(), request.maxBytes())));
             } catch (Throwable e) {
-                fail(request, e);
+                inbox.failed("the log could not be read from entry " + request.fromIndex(), e);
             }
         });
     }
 
-    private void fail(Effects.Load request, Throwable cause) {
-        inbox.failed("the log could not be read from entry " + request.fromIndex(), cause);
+    private List<Entry> read(long fromIndex, long toIndex, int maxBytes) {
+        try {
+            return log.read(fromIndex, toIndex, maxBytes);
+        } catch (UnreadableEntryException e) {
+            inbox.report(new Inbox.Task(() -> entryUnreadable.accept(e)));
+            return List.of();
+        }
     }
 
     /**
@@ -102,7 +88,7 @@ public final class BackgroundWorker extends SignalledWorker {
         submit(() -> {
             List<Entry> entries = List.of();
             try {
-                entries = storage.read(read.request().fromIndex(), read.toIndex(), read.maxBytes());
+                entries = read(read.request().fromIndex(), read.toIndex(), read.maxBytes());
             } catch (Throwable e) {
                 LOG.warn(
                         inGroup("cannot read entry {} for node {}, whose log lacks it"),

@@ -46,7 +46,7 @@ public final class EffectExecutor<R> {
     final Transport transport;
     private final Journal journal;
     private final Applier<R> applier;
-    private final BackgroundWorker background;
+    final BackgroundWorker background;
     private final OpenRequests<R> requests;
     private final DeferredMessages deferred;
     private final CommandStages stages;

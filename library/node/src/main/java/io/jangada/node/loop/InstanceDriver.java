@@ -43,6 +43,7 @@ final class InstanceDriver {
 
     private final NodeLoop<?> loop;
     private final FolderMarks marks;
+    private final UnreadableEntries unreadable;
     private @Nullable String published;
     private long loggedAtNanos;
     private long leaderAtNanos;
@@ -57,6 +58,7 @@ final class InstanceDriver {
 
     InstanceDriver(NodeLoop<?> loop, @Nullable InstanceSetup setup, long seed) {
         this.loop = loop;
+        this.unreadable = new UnreadableEntries(loop, loop.executor.background);
         this.marks = loop.executor.checks.marks();
         this.readId = new SplittableRandom(seed).nextLong() >>> 2;
         this.survey = setup == null ? null : new PeerSurvey(setup, loop, readId);
@@ -99,6 +101,7 @@ final class InstanceDriver {
         }
         long dueNanos = survey == null ? Long.MAX_VALUE : survey.check(nowNanos);
         dueNanos = Math.min(dueNanos, loop.executor.runChecks(loop, nowNanos));
+        dueNanos = Math.min(dueNanos, unreadable.check(nowNanos));
         if (life.isAt(InstanceState.COMPARING) && loop.executor.checks.verdict().hasPassed()) {
             life.compared();
         }
@@ -136,7 +139,8 @@ final class InstanceDriver {
 
     void publish(long nowNanos) {
         enforce();
-        String reason = life.waitingFor();
+        String entry = rejection == null ? unreadable.waitingFor() : null;
+        String reason = entry == null ? life.waitingFor() : entry;
         boolean changed = !Objects.equals(reason, published);
         published = reason;
         if (changed) {

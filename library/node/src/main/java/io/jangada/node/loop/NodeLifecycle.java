@@ -171,7 +171,7 @@ public final class NodeLifecycle<R> {
             parts.snapshots().failAll(RequestErrors::closed);
         } else {
             parts.applier().failBlockedRequests();
-            parts.applier().failSnapshotRequests();
+            parts.applier().trigger.failAll(RequestErrors::closed);
             parts.snapshots().failRequests(RequestErrors::closed);
         }
         parts.appendListeners().close();

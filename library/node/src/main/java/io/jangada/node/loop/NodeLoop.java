@@ -11,6 +11,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
@@ -332,7 +333,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         fitness.setTiming(config.raft().timing());
         step(new Event.Reconfigure(config.raft().timing(), config.raft().snapshots()));
         // After the step, so that a snapshot of the new policy is compacted with the new limits.
-        applier.setSnapshotPolicy(config.snapshots());
+        applier.trigger.setPolicy(config.snapshots());
     }
 
     private void spaceMeasured(StorageSpace space) {
@@ -373,6 +374,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             carryOut(effects, nowNanos);
             Message content = ReplicaMessage.unwrap(message);
             meter.messageHandled(content, nowNanos);
+            checksAreDue |= content instanceof RepairResponse;
             reports.received(content, status.raft(), nowNanos);
             submitter.commands.received(content, nowNanos);
             step(fitness.received(content, status.raft(), nowNanos));

@@ -210,7 +210,7 @@ final class RestoreSteps {
                 throw new CompletionException(
                         new IllegalArgumentException("backup has no piece; it needs at least one"));
             }
-            wayBack = applier.takeSnapshot();
+            wayBack = applier.trigger.request();
         }
         if (!wayBack.isDone()) {
             return false;

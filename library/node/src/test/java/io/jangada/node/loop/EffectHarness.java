@@ -86,7 +86,8 @@ public final class EffectHarness {
         Observers observers = new Observers(Runnable::run);
         Meters meters = new Meters(ports.clock(), null);
         LocalDigests digests = new LocalDigests(machine, inbox::wake, ports.clock());
-        background = new BackgroundWorker(storage, snapshots, inbox, observers, meters);
+        Stores stores = new Stores(storage, snapshots, ports.clock());
+        background = new BackgroundWorker(stores.log(), snapshots, inbox, observers, meters);
         var parts = new ReplicaChecks.Parts(
                 inbox,
                 snapshots,
@@ -102,12 +103,12 @@ public final class EffectHarness {
         ReplicaChecks checks = new ReplicaChecks(raft, () -> config, digests, parts, 1);
         applier = new Applier<>(
                 machine,
-                new Stores(storage, snapshots, ports.clock()),
+                stores,
                 inbox,
                 trigger,
                 recovery,
                 meters,
-                new EntrySkips(config.group(), storage, checks.skips, checks.marks()));
+                new EntrySkips(config.group(), stores, checks.skips, checks.marks()));
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
         executor = new EffectExecutor<>(

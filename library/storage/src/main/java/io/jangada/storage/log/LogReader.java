@@ -183,8 +183,7 @@ public final class LogReader implements Closeable {
                         disk.location(),
                         FileNames.segment(file.segment()),
                         scanner.position(),
-                        scanner.defect() + "; cannot read entry " + into.next + ". Restart the node, which then fetches"
-                                + " the entry from another member. Replace it only if that fails");
+                        scanner.defect() + "; cannot read entry " + into.next);
             }
             try {
                 if (addEntries(record, location.lastIndex(), into)) {

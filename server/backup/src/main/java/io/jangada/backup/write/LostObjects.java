@@ -81,7 +81,7 @@ final class LostObjects {
             } else if (before == null || !before.isExpired(sinceMillis) || !points.isEmpty()) {
                 Contents contents = list(timeline, Long.MAX_VALUE);
                 previous.put(timeline, contents);
-                // While a timeline changes, an operator deletes it, or its own cluster writes and checks it.
+                // A timeline that has changed since the last check is being deleted, or its own cluster checks it.
                 boolean isSettled = contents.equals(before);
                 if (isSettled && !isDeleted(timeline, contents)) {
                     checkChains(timeline, contents, points, sinceMillis);

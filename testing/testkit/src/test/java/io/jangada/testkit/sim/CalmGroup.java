@@ -2,7 +2,6 @@ package io.jangada.testkit.sim;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
-import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
@@ -79,7 +78,7 @@ final class CalmGroup {
         return new FaultPlan(
                 NODES,
                 timing,
-                failure == LastingFailure.UNREADABLE_ENTRY ? Limits.DEFAULT.withMaxTailBytes(1_000) : Limits.DEFAULT,
+                failure.limits(),
                 failure.faults(),
                 network,
                 disk,

@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import static io.jangada.testkit.sim.CalmGroup.MILLI;
 
+import io.jangada.core.config.Limits;
 import io.jangada.core.config.SnapshotLimits;
 import java.util.Set;
 
@@ -77,7 +78,20 @@ enum LastingFailure {
     /** The leader ends before a follower has its answers. That follower receives its commands in a snapshot. */
     UNANSWERED_IN_A_SNAPSHOT,
     /** The disk of the leader has damaged an applied entry that two returning followers need. */
-    UNREADABLE_ENTRY;
+    UNREADABLE_ENTRY,
+    /** The disks of up to three members damage entries before these members have applied them. */
+    UNREADABLE_UNAPPLIED_ENTRY,
+    /** The disk of the leader damages the only copy of an uncommitted entry. */
+    UNREADABLE_UNCOMMITTED_ENTRY;
+
+    /** Returns the limits of the group. Damage shows only in entries that have left the memory. */
+    Limits limits() {
+        return switch (this) {
+            case UNREADABLE_ENTRY -> Limits.DEFAULT.withMaxTailBytes(1_000);
+            case UNREADABLE_UNAPPLIED_ENTRY, UNREADABLE_UNCOMMITTED_ENTRY -> Limits.DEFAULT.withMaxTailBytes(1);
+            default -> Limits.DEFAULT;
+        };
+    }
 
     /** Returns the faults that the nodes and the checkers must expect. */
     Set<Fault> faults() {
@@ -178,6 +192,8 @@ enum LastingFailure {
             case HUNG_LEADER -> state::hangStateMachineOfLeader;
             case TWO_SLOW_TRANSFERS -> state::transferSlowly;
             case UNREADABLE_ENTRY -> state::damageEntryOfLeader;
+            case UNREADABLE_UNAPPLIED_ENTRY -> state::damageUnappliedEntries;
+            case UNREADABLE_UNCOMMITTED_ENTRY -> state::damageUncommittedEntry;
             case PAUSED_READERS -> state::pauseReaders;
             case ISOLATION_IN_A_RESTORE -> state::isolateInRestore;
             case KILLED_LEADER -> new LeaderFailures(group)::kill;

@@ -2,9 +2,11 @@ package io.jangada.testkit.sim;
 
 import static io.jangada.testkit.sim.CalmGroup.MILLI;
 
+import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.RepairRequest;
 import io.jangada.core.model.EntryType;
 import io.jangada.testkit.history.HistoryRecorder;
 import io.jangada.testkit.sim.node.ObservedProcess;
@@ -13,7 +15,9 @@ import io.jangada.testkit.sim.node.SimRestores;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** The scripts of the {@link LastingFailure}s that hit snapshots, restores and reads. */
 final class StateFailures {
@@ -117,14 +121,58 @@ final class StateFailures {
         });
     }
 
+    /** The requests for the entries are lost at first. In half of the runs, the others compact them meanwhile. */
+    void damageUnappliedEntries() {
+        int first = chance.below(CalmGroup.NODES - 2);
+        List<SimNode> damaged = group.founders().subList(first, first + 1 + chance.below(3));
+        long index = group.world().checks().committed() + 20;
+        damaged.forEach(node -> group.storageOf(node).makeUnreadable(index + chance.below(3)));
+        group.network().lose(message -> message instanceof RepairRequest);
+        group.await(
+                "the damaged nodes say why they wait",
+                () -> allReport(
+                        damaged, status -> String.valueOf(status.waitingFor()).contains("cannot read")),
+                () -> {
+                    if (chance.chance(0.5)) {
+                        group.founders().forEach(node -> group.call(node, group.nanos(0.1), RaftNode::takeSnapshot));
+                    }
+                    if (chance.chance(0.3)) {
+                        group.after(0.2, group.clients()::stop);
+                    }
+                    group.after(group.between(0.3, 2), () -> {
+                        group.network().lose(message -> false);
+                        long committed = group.world().checks().committed();
+                        group.await(
+                                "the damaged nodes are ready",
+                                () -> allReport(
+                                        damaged,
+                                        status -> status.appliedIndex() >= committed && status.waitingFor() == null));
+                    });
+                });
+    }
+
+    void damageUncommittedEntry() {
+        SimNode leader = group.leader();
+        long index = Objects.requireNonNull(leader.status()).raft().lastIndex() + 1;
+        group.storageOf(leader).makeUnreadable(index);
+        group.network().lose(message -> message instanceof AppendRequest);
+        group.after(0.25, () -> {
+            group.network().lose(message -> false);
+            group.await(
+                    "all nodes continue", () -> allReport(group.founders(), status -> status.appliedIndex() > index));
+        });
+    }
+
+    private static boolean allReport(List<SimNode> nodes, Predicate<NodeStatus> property) {
+        return nodes.stream().allMatch(node -> CalmGroup.reports(node, property));
+    }
+
     /** Requires that these nodes commit all entries that are committed now. Then runs the next step. */
     private void awaitCommits(List<SimNode> nodes, Runnable next) {
         long index = group.world().checks().committed();
         group.await(
                 "the nodes " + nodes.stream().map(SimNode::id).toList() + " have caught up",
-                () -> nodes.stream()
-                        .allMatch(node ->
-                                CalmGroup.reports(node, status -> status.raft().commitIndex() >= index)),
+                () -> allReport(nodes, status -> status.raft().commitIndex() >= index),
                 next);
     }
 
