@@ -192,7 +192,12 @@ public final class SegmentedLog implements Storage {
     @Override
     public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
         checkOpen();
-        return reader.read(index, fromIndex, toIndex, maxBytes);
+        try {
+            return reader.read(index, fromIndex, toIndex, maxBytes);
+        } catch (CorruptLogException e) {
+            writer.readFailed();
+            throw e;
+        }
     }
 
     private void checkOpen() throws IOException {

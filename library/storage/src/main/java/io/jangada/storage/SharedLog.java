@@ -337,6 +337,7 @@ public final class SharedLog implements Closeable {
             return reader.read(replica.index(), fromIndex, toIndex, maxBytes);
         } catch (CorruptLogException e) {
             replica.setDamaged();
+            writer.readFailed();
             throw e;
         }
     }

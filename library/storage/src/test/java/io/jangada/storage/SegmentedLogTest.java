@@ -17,8 +17,10 @@ import io.jangada.core.model.TermStart;
 import io.jangada.core.step.WriteBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +29,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes, reads and reopens a log in the file system. */
 @Timeout(120)
@@ -278,6 +284,29 @@ class SegmentedLogTest {
         return copy;
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void aLogLeavesAFileThatIsTruncatedOrDeleted(boolean deleted) throws IOException {
+        try (SegmentedLog log = SegmentedLog.open(folder, OWNER, SMALL)) {
+            log.write(entries(1, 1, 1, 3));
+            log.sync();
+            if (deleted) {
+                Files.delete(logFiles().get(0));
+            } else {
+                try (FileChannel file = FileChannel.open(logFiles().get(0), StandardOpenOption.WRITE)) {
+                    file.truncate(8192);
+                }
+            }
+            assertThatThrownBy(() -> log.read(1, 3, 1_000)).isInstanceOf(CorruptLogException.class);
+            log.write(new WriteBatch(2, null, new LogBase(3, 1, false), WriteBatch.KEEP_ALL, List.of(entry(4, 1))));
+            log.sync();
+        }
+        try (SegmentedLog log = SegmentedLog.open(folder, OWNER, SMALL)) {
+            assertThat(log.read(4, 4, 1_000)).containsExactly(entry(4, 1));
+        }
+    }
+
     @Test
     void aDamagedRecordIsReportedAndLeavesAGap() throws IOException {
         try (SegmentedLog log = SegmentedLog.open(folder, OWNER, SMALL)) {
@@ -294,7 +323,7 @@ class SegmentedLogTest {
                             .isEqualTo(8192))
                     .hasMessageContaining("0000000000000001.log")
                     .hasMessageContaining("at offset 8192")
-                    .hasMessageContaining("Restart the node")
+                    .hasMessageContaining("A running node fetches")
                     .hasMessageContaining("checksum of a record body");
         }
         for (int round = 0; round < 2; round++) {

@@ -19,6 +19,7 @@ import io.jangada.storage.segment.SegmentScanner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -35,6 +36,8 @@ public final class LogReader implements Closeable {
     private static final int SMALL_SEGMENT_BYTES = 1 << 20;
     private static final int CHUNK_ENTRIES = 1 << 10;
     private static final int SHARED_IDLE_FILES = 8;
+    private static final String REMEDY =
+            ". A running node fetches the entry from another member. Replace the node only if that fails";
 
     /** An open file and the memory to read it. Only one thread uses it at a time. */
     private record ReadFile(long segment, DiskFile file, ByteBuffer window) {
@@ -130,7 +133,13 @@ public final class LogReader implements Closeable {
             }
             LogIndex.Location current = index.find(into.next, CHUNK_ENTRIES);
             if (current.segment() == location.segment()) {
-                throw e;
+                throw e.getCause() instanceof NoSuchFileException
+                        ? new CorruptLogException(
+                                disk.location(),
+                                FileNames.segment(location.segment()),
+                                0,
+                                "the file is missing" + REMEDY)
+                        : e;
             }
             // A shared log has moved the entries, or they have been removed since the check above.
             return current.segment() == 0
@@ -183,7 +192,7 @@ public final class LogReader implements Closeable {
                         disk.location(),
                         FileNames.segment(file.segment()),
                         scanner.position(),
-                        scanner.defect() + "; cannot read entry " + into.next);
+                        scanner.defect() + "; cannot read entry " + into.next + REMEDY);
             }
             try {
                 if (addEntries(record, location.lastIndex(), into)) {

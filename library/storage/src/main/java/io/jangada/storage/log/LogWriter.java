@@ -68,7 +68,7 @@ public final class LogWriter implements LogHead.Sink, Closeable {
     @Override
     public void append(RecordBody change) throws IOException {
         int maxSize = head.maxSizeOf(change);
-        if (!segments.hasRoomFor(maxSize)) {
+        if (!segments.canAppend(maxSize)) {
             startNextSegment(maxSize);
         }
         ByteBuffer bytes = segments.reserve(maxSize);
@@ -132,6 +132,11 @@ public final class LogWriter implements LogHead.Sink, Closeable {
                 head.promised(),
                 head.index().hasEntriesAfterGap() ? SegmentHeader.SALVAGE : 0);
         segments.startNext(header, ByteBuffer.allocate(0));
+    }
+
+    /** See {@link SegmentWriter#readFailed}. Thread-safe. */
+    public void readFailed() {
+        segments.readFailed();
     }
 
     /** Closes the files. Discards records that are not synced. */

@@ -3,6 +3,7 @@ package io.jangada.storage.log;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
+import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.Mark;
 import io.jangada.storage.format.SegmentHeader;
 import io.jangada.storage.segment.OpenSegment;
@@ -41,6 +42,8 @@ public final class SegmentWriter implements Closeable {
     /** The moving average of the bytes of a sync. */
     private long averageBytes;
 
+    private volatile boolean readFailed;
+
     /**
      * Continues a segment that is durable up to this offset.
      *
@@ -78,8 +81,25 @@ public final class SegmentWriter implements Closeable {
         return durable;
     }
 
+    /** Makes the next {@link #canAppend} check the file. Thread-safe. */
+    public void readFailed() {
+        readFailed = true;
+    }
+
+    /** Returns false if these bytes need the next segment. A log that ends in a short or missing file cannot start. */
+    public boolean canAppend(long bytes) throws IOException {
+        if (readFailed) {
+            readFailed = false;
+            if (segment.file().size() < header().capacity()
+                    || !disk.list().contains(FileNames.segment(header().number()))) {
+                return false;
+            }
+        }
+        return hasRoomFor(bytes);
+    }
+
     /** Returns whether the segment has room for this number of bytes and for its end. */
-    public boolean hasRoomFor(long bytes) {
+    private boolean hasRoomFor(long bytes) {
         return buffer.end() + bytes + Mark.ROOM <= segment.header().capacity();
     }
 

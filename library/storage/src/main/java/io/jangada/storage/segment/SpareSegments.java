@@ -63,9 +63,16 @@ public final class SpareSegments {
     @Nullable
     String retire(long number) throws IOException {
         String name = FileNames.segment(number);
-        if (isExcluded(number) || !reserve(name)) {
-            disk.delete(name);
-            return null;
+        try {
+            if (isExcluded(number) || !reserve(name)) {
+                disk.delete(name);
+                return null;
+            }
+        } catch (IOException e) {
+            if (disk.list().contains(name)) {
+                throw e;
+            }
+            return null; // Another program has deleted the file.
         }
         String spare = FileNames.spare(number);
         disk.rename(name, spare);

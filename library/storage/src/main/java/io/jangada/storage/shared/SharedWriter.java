@@ -366,7 +366,7 @@ public final class SharedWriter implements Closeable {
     /** Starts the next segment unless this one has room for a record of this length, and for the table after it. */
     private void makeRoomFor(int recordBytes) throws IOException {
         long needed = (long) recordBytes + Blocks.BYTES + tables.maxSize();
-        if (segments.hasRoomFor(needed)) {
+        if (segments.canAppend(needed)) {
             return;
         }
         if (segments.end() != segments.durable()) {
@@ -401,6 +401,11 @@ public final class SharedWriter implements Closeable {
             tables.requestComplete();
             finishWrite();
         }
+    }
+
+    /** See {@link SegmentWriter#readFailed}. Thread-safe. */
+    public void readFailed() {
+        segments.readFailed();
     }
 
     /** Closes the files. Discards records that are not synced. */
