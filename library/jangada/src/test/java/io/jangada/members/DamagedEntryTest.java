@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
+import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.RaftNode;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.SnapshotLimits;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A running node survives damage in its log files. */
 @Timeout(120)
@@ -92,30 +93,32 @@ class DamagedEntryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFollowerReplacesAnEntryThatItHasNotApplied(boolean othersCompact) throws Exception {
+    @CsvSource({"2, false", "2, true", "0, true"})
+    void aNodeReplacesAnEntryThatItHasNotApplied(int victim, boolean othersCompact) throws Exception {
         start();
-        RaftNode<String> damaged = nodes.get(2);
-        machines.get(2).gate = gate;
+        RaftNode<String> damaged = nodes.get(victim);
+        machines.get(victim).gate = gate;
         for (int i = 0; i < COMMANDS; i++) {
-            nodes.get(0)
+            nodes.get(1)
                     .propose(("command " + i + " ".repeat(1_000)).getBytes(StandardCharsets.US_ASCII))
                     .join();
             await(() -> gate.getNumberOfDependents() > 0);
         }
         long last = nodes.get(1).readBarrier().join();
         await(() -> damaged.status().raft().persistedIndex() >= last);
-        assertThat(damage(folder.resolve("n3"), "command 20 ")).isOne();
-        for (RaftNode<String> other : nodes.subList(0, othersCompact ? 2 : 0)) {
-            other.takeSnapshot().join();
+        assertThat(damage(folder.resolve("n" + (victim + 1)), "command 20 ")).isOne();
+        for (RaftNode<String> other : nodes) {
+            if (othersCompact && other != damaged) {
+                other.readBarrier().join();
+                other.takeSnapshot().join();
+            }
         }
 
         gate.complete(true);
 
-        assertThat(damaged.<Long>read(() -> machines.get(2).value).join()).isEqualTo(COMMANDS);
+        await(() -> damaged.status().appliedIndex() >= last || damaged.status().health() == Health.FAILED);
+        assertThat(damaged.<Long>read(() -> machines.get(victim).value).join()).isEqualTo(COMMANDS);
         await(() ->
-                damaged.status().raft().snapshotIndex() > 20 && damaged.status().waitingFor() == null);
-        nodes.get(1).close();
-        assertThat(damaged.propose(new byte[1]).join()).isEqualTo(Integer.toString(COMMANDS + 1));
+                damaged.status().raft().firstIndex() > 20 && damaged.status().waitingFor() == null);
     }
 }

@@ -7,6 +7,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.step.Event;
 import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.disk.UnreadableEntryException;
 import io.jangada.node.memory.GroupMemory;
@@ -273,6 +274,10 @@ public final class Applier<R> extends SignalledWorker {
                 && newest.index() >= awaited.index
                 && newest.index() <= commits.getLast().toIndex()) {
             restore(newest);
+            if (!isWitness()) {
+                // The core has kept the entries, including the damaged one.
+                inbox.event(new Event.SnapshotTaken(newest, newest.index()));
+            }
         } else if (!ports.log().canRead(awaited.index)) {
             return;
         }

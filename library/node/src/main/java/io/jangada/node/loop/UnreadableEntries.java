@@ -4,7 +4,9 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerProgress;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import io.jangada.node.disk.BackgroundWorker;
@@ -23,6 +25,8 @@ final class UnreadableEntries {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadableEntries.class);
     /** The number of longest election timeouts between two warnings, and between two snapshots. */
     private static final int PAUSE_TIMEOUTS = 10;
+    /** The number of longest election timeouts after which a waiting leader accepts an unfit successor. */
+    private static final int UNFIT_TIMEOUTS = 3;
 
     private final NodeLoop<?> loop;
     private final LogReads log;
@@ -30,10 +34,13 @@ final class UnreadableEntries {
     private long requestedIndex;
 
     private long damagedIndex;
-    /** The entry for which this node has waited since that time; 0 if there is none. */
+    /** The entry that this node fetches; 0 if there is none. */
     private long awaitedIndex;
 
+    /** The time since which this node has led without that entry. */
     private long sinceNanos;
+
+    private int transfers;
     private long warnAtNanos = Long.MIN_VALUE;
     private long snapshotAtNanos = Long.MIN_VALUE;
 
@@ -100,15 +107,29 @@ final class UnreadableEntries {
                 // This leader can commit nothing. The next one has a copy of the entry, or truncates it.
                 loop.step(new Event.StepDown(BlockedLeader.NO_REQUEST));
             } else if (unapplied != null) {
-                // Only a follower can receive a snapshot.
-                loop.step(loop.fitness.transferIfFit(NodeId.NONE, nowNanos));
+                loop.step(transfer(status, nowNanos));
             }
         }
         return nowNanos + loop.reports.timing.heartbeatIntervalNanos();
     }
 
+    /** Only a follower can receive a snapshot. If no voter is fit to lead, the reachable ones are tried in turn. */
+    private Event transfer(RaftStatus status, long nowNanos) {
+        Membership members = status.currentMembership();
+        List<NodeId> voters = loop.raft.progress(nowNanos).stream()
+                .filter(peer -> peer.unheardForNanos() < timeoutNanos())
+                .map(PeerProgress::node)
+                .filter(peer -> members.isVoter(peer) && !members.infoOf(peer).isWitness())
+                .toList();
+        if (voters.isEmpty() || nowNanos - sinceNanos < UNFIT_TIMEOUTS * timeoutNanos()) {
+            return loop.fitness.transferIfFit(NodeId.NONE, nowNanos);
+        }
+        sinceNanos = nowNanos;
+        return new Event.Transfer(BlockedLeader.NO_REQUEST, voters.get(transfers++ % voters.size()), timeoutNanos());
+    }
+
     private void fetch(long index, long nowNanos) {
-        sinceNanos = index == awaitedIndex ? sinceNanos : nowNanos;
+        sinceNanos = index == awaitedIndex && loop.raftStatus().leads() ? sinceNanos : nowNanos;
         awaitedIndex = index;
         Effects effects = new Effects();
         List<Entry> entries = loop.raft.fetch(index, nowNanos, effects);
