@@ -81,6 +81,8 @@ enum LastingFailure {
     UNREADABLE_ENTRY,
     /** The disks of up to three members damage entries before these members have applied them. */
     UNREADABLE_UNAPPLIED_ENTRY,
+    /** The disk of each member damages a different entry before that member has applied it. */
+    UNREADABLE_ON_ALL_MEMBERS,
     /** The disk of the leader damages the only copy of an uncommitted entry. */
     UNREADABLE_UNCOMMITTED_ENTRY;
 
@@ -88,7 +90,7 @@ enum LastingFailure {
     Limits limits() {
         return switch (this) {
             case UNREADABLE_ENTRY -> Limits.DEFAULT.withMaxTailBytes(1_000);
-            case UNREADABLE_UNAPPLIED_ENTRY, UNREADABLE_UNCOMMITTED_ENTRY -> Limits.DEFAULT.withMaxTailBytes(1);
+            case UNREADABLE_UNAPPLIED_ENTRY, UNREADABLE_ON_ALL_MEMBERS -> Limits.DEFAULT.withMaxTailBytes(1);
             default -> Limits.DEFAULT;
         };
     }
@@ -156,6 +158,8 @@ enum LastingFailure {
             case ONLY_LINK_NEVER_LEADS -> 6;
             // The group accepts no command while the leader reads the backup.
             case ISOLATION_IN_A_RESTORE -> 8;
+            // The script forces an election, and its winner waits for a timeout before it steps down.
+            case UNREADABLE_UNCOMMITTED_ENTRY -> 6;
             default -> 3;
         };
     }
@@ -193,6 +197,7 @@ enum LastingFailure {
             case TWO_SLOW_TRANSFERS -> state::transferSlowly;
             case UNREADABLE_ENTRY -> state::damageEntryOfLeader;
             case UNREADABLE_UNAPPLIED_ENTRY -> state::damageUnappliedEntries;
+            case UNREADABLE_ON_ALL_MEMBERS -> state::damageAllLogs;
             case UNREADABLE_UNCOMMITTED_ENTRY -> state::damageUncommittedEntry;
             case PAUSED_READERS -> state::pauseReaders;
             case ISOLATION_IN_A_RESTORE -> state::isolateInRestore;

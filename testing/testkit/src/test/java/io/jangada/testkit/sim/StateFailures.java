@@ -6,6 +6,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.model.EntryType;
 import io.jangada.testkit.history.HistoryRecorder;
@@ -140,26 +141,66 @@ final class StateFailures {
                         group.after(0.2, group.clients()::stop);
                     }
                     group.after(group.between(0.3, 2), () -> {
-                        group.network().lose(message -> false);
+                        delayMessagesTo(damaged.get(0));
                         long committed = group.world().checks().committed();
-                        group.await(
-                                "the damaged nodes are ready",
-                                () -> allReport(
-                                        damaged,
-                                        status -> status.appliedIndex() >= committed && status.waitingFor() == null));
+                        Predicate<NodeStatus> ready =
+                                status -> status.appliedIndex() >= committed && status.waitingFor() == null;
+                        group.after(
+                                5,
+                                () -> group.require(
+                                        allReport(damaged, ready), "Liveness", "a damaged node still waits"));
                     });
                 });
     }
 
+    /** Ends the loss of messages. Because of the delay, appends to this node are nearly always in flight. */
+    private void delayMessagesTo(SimNode node) {
+        long delayNanos = 2 * group.world().plan().timing().heartbeatIntervalNanos();
+        group.network().lose(message -> {
+            boolean delayed = message.to().equals(node.id());
+            if (delayed) {
+                group.world().scheduler().after(delayNanos, () -> group.network()
+                        .deliverCopy(message));
+            }
+            return delayed;
+        });
+    }
+
+    /** Each entry has four intact copies, so the leader has no reason to step down. */
+    void damageAllLogs() {
+        long term = group.world().checks().latestLedTerm();
+        long index = group.world().checks().committed();
+        for (SimNode node : group.founders()) {
+            index += 20;
+            long damaged = index;
+            group.storageOf(node).makeUnreadable(damaged);
+            group.await(
+                    "node " + node.id() + " has compacted its damaged entry in term " + term,
+                    () -> CalmGroup.reports(
+                            node,
+                            status -> status.raft().firstIndex() > damaged
+                                    && status.raft().term() == term));
+        }
+    }
+
+    /** The leader restarts and wins the next election, because an uncommitted entry otherwise stays in memory. */
     void damageUncommittedEntry() {
         SimNode leader = group.leader();
         long index = Objects.requireNonNull(leader.status()).raft().lastIndex() + 1;
-        group.storageOf(leader).makeUnreadable(index);
-        group.network().lose(message -> message instanceof AppendRequest);
+        group.network()
+                .lose(message -> message instanceof AppendRequest
+                        || (message instanceof PreVoteRequest && !message.from().equals(leader.id())));
+        group.clients().propose(group.processOf(leader));
         group.after(0.25, () -> {
-            group.network().lose(message -> false);
-            group.await(
-                    "all nodes continue", () -> allReport(group.founders(), status -> status.appliedIndex() > index));
+            leader.crash(true);
+            leader.restart();
+            group.await("the leader leads again", leader::leads, () -> {
+                group.storageOf(leader).makeUnreadable(index);
+                group.network().lose(message -> false);
+                group.await(
+                        "all nodes continue",
+                        () -> allReport(group.founders(), status -> status.appliedIndex() > index));
+            });
         });
     }
 
