@@ -80,6 +80,20 @@ class WitnessTest {
         assertThat(pieces).filteredOn(piece -> piece.to().equals(WITNESS)).hasSize(1);
     }
 
+    @Test
+    void anUnreadableEntryDoesNotMakeItCompact() {
+        group.cutOff.add(second);
+        commitFifty();
+        LocalNode<String> witness = group.restart(WITNESS);
+        group.storage(WITNESS).failReads = true;
+        group.pass(3_000);
+        assertThat(witness.status().waitingFor()).contains("cannot read");
+        assertThat(witness.status().raft().firstIndex()).isEqualTo(1);
+        group.cutOff.clear();
+        group.pass(3_000);
+        assertThat(witness.status().waitingFor()).isNull();
+    }
+
     /** A late rejection can make a leader offer its snapshot to a witness that has all entries. */
     @Test
     void aPlainOfferDoesNotMakeItCompact() {

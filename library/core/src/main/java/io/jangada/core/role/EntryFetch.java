@@ -15,7 +15,7 @@ import java.util.List;
  *
  * <p>The log keeps its indexes and terms, so this node votes and leads as before. By Log Matching (§5.3), any entry
  * with the same index and term is the right one. If the leader lacks the entry, a follower reports it as lost, and so
- * receives a snapshot.
+ * receives a snapshot. A witness waits for its compaction permit instead, because a full voter may need its entries.
  */
 final class EntryFetch {
     private static final int MAX_ENTRIES = 1_024;
@@ -73,7 +73,7 @@ final class EntryFetch {
         }
         if (!response.entries().isEmpty()) {
             received = areOfThisLog(response.entries()) ? response.entries() : List.of();
-        } else if (response.from().equals(leader) && rounds > 1) {
+        } else if (response.from().equals(leader) && rounds > 1 && !context.log.isOfWitness()) {
             // The other members have had a round to answer. An idle leader sends no append that this node could reject.
             leaderLacksEntry = true;
             rejectsAppendAfter(index, leader);

@@ -91,7 +91,12 @@ final class WaitingRequests<R> {
                 request.fail(RequestErrors.notApplied(request, why));
             }
         });
-        return failOverdueReads(nowNanos + TimeUnit.MILLISECONDS.toNanos(100));
+        long waitNanos = TimeUnit.MILLISECONDS.toNanos(100);
+        for (Request.Propose<R> proposal : proposals) {
+            long leftNanos = proposal.deadlineNanos - nowNanos;
+            waitNanos = leftNanos > 0 ? Math.min(waitNanos, leftNanos) : waitNanos;
+        }
+        return failOverdueReads(nowNanos + waitNanos);
     }
 
     /** Keeps the result of an entry if a client of this node has proposed its command. */
