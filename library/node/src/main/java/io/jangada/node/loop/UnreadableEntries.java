@@ -62,9 +62,9 @@ final class UnreadableEntries {
         if (nowNanos >= warnAtNanos) {
             warnAtNanos = nowNanos + PAUSE_TIMEOUTS * timeoutNanos();
             LOG.warn(
-                    inGroup(
-                            "node {} cannot read entry {} of its log, and replaces it by a snapshot or by the copy of another"
-                                    + " member. Check the disk. If this warning repeats, check that the other members run"),
+                    inGroup("node {} cannot read entry {} of its log, and replaces it by a snapshot or by the copy"
+                            + " of another member. Check the disk. If this warning repeats, check that the other"
+                            + " members run"),
                     loop.raftStatus().self(),
                     failure.index,
                     failure.getCause());
