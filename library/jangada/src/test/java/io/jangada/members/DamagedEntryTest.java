@@ -41,8 +41,11 @@ class DamagedEntryTest {
     private final List<Count> machines = List.of(new Count(), new Count(), new Count());
     private final List<RaftNode<String>> nodes = new ArrayList<>();
 
-    @TempDir
-    Path folder;
+    private final Path folder;
+
+    DamagedEntryTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
 
     @AfterEach
     void stop() {
