@@ -179,8 +179,9 @@ class HostAdviceTest {
             bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("needle")]++;
             Files.write(segment, bytes);
             RaftNode<String> node = group(host).start();
-            log.await("has FAILED");
-            assertForHost(String.valueOf(node.status().failure()));
+            log.await("cannot read entry");
+            assertForHost(log.causes.toString());
+            assertThat(node.status().failure()).isNull();
         }
     }
 

@@ -15,10 +15,16 @@ public final class LogLines implements AutoCloseable {
     private static final List<LogLines> OPEN = new ArrayList<>();
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
+    /** The messages of the logged exceptions. */
+    final List<String> causes = new CopyOnWriteArrayList<>();
+
     private final Logger logger;
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
+            if (event.getThrowableProxy() != null) {
+                causes.add(String.valueOf(event.getThrowableProxy().getMessage()));
+            }
             lines.add(event.getFormattedMessage());
         }
     };
