@@ -8,8 +8,10 @@ import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,6 +32,8 @@ final class GroupContacts {
     private final HostedGroups groups;
     private final HostHeartbeats heartbeats;
     private final Set<NodeId> inContact = new HashSet<>();
+    /** For each member without contact, the number of its host's heartbeats when the wait for its row started. */
+    private final Map<NodeId, Long> awaitedSince = new HashMap<>();
     /** The nodes that have left the group while this one ran. They may have missed their removal. */
     private final Set<NodeId> former = new TreeSet<>();
 
@@ -87,6 +91,7 @@ final class GroupContacts {
             // A removed node gets no heartbeats, so it must not count those of the hosts.
             members = current.isMember(status.self()) ? current.members() : List.of();
             inContact.retainAll(members);
+            awaitedSince.keySet().retainAll(members);
             outdated = true;
             groups.rowChanged();
         }
@@ -101,6 +106,7 @@ final class GroupContacts {
         }
         row = next;
         inContact.clear();
+        awaitedSince.clear();
         outdated = true;
         groups.rowChanged();
         return true;
@@ -139,21 +145,38 @@ final class GroupContacts {
             anySuccessor |= other != null && Succession.follows(other.identity(), own.identity());
             if (agrees) {
                 inContact.add(member);
+                awaitedSince.remove(member);
             }
-            // On a slow link, the row of a new leader can wait after its entries.
-            boolean rowWaits = other != null
-                    && other.term() < own.term()
-                    && host.backlogNanos() > 2 * timing().heartbeatIntervalNanos();
+            // On a slow link, the current row can wait after a large message, so its bytes count as contact.
+            boolean rowMayWait = !agrees && (awaitsRow(member, host) || (other != null && other.term() < own.term()));
+            OptionalLong backlogAtNanos = rowMayWait ? host.backlogAtNanos() : OptionalLong.empty();
+            if (backlogAtNanos.isPresent()
+                    && nowNanos - backlogAtNanos.getAsLong() < timing().electionTimeoutMinNanos()) {
+                pass(member, backlogAtNanos.getAsLong(), action);
+            }
             // The end of a contact wakes the loop, so that contact has lasted until the latest heartbeat.
-            if (agrees || inContact.remove(member) || rowWaits) {
-                long heardAtNanos = host.heardAtNanos();
-                oldestNanos = heardAtNanos - oldestNanos < 0 ? heardAtNanos : oldestNanos;
-                action.accept(member, heardAtNanos);
+            if (agrees || inContact.remove(member)) {
+                pass(member, host.heardAtNanos(), action);
             }
         }
         if (own != null && !former.isEmpty() && own.leader().equals(heartbeats.self())) {
             refreshFormer(own, action);
         }
+    }
+
+    private void pass(NodeId member, long atNanos, ObjLongConsumer<NodeId> action) {
+        oldestNanos = atNanos - oldestNanos < 0 ? atNanos : oldestNanos;
+        action.accept(member, atNanos);
+    }
+
+    /**
+     * Returns whether a different or missing row may only be outdated. The wait ends after the heartbeats of one
+     * election timeout, so that the bytes of other groups cannot hide a stopped node.
+     */
+    private boolean awaitsRow(NodeId member, PeerHost host) {
+        long arrived = host.heartbeats();
+        long waited = arrived - awaitedSince.computeIfAbsent(member, key -> arrived);
+        return waited * timing().heartbeatIntervalNanos() < timing().electionTimeoutMinNanos();
     }
 
     private void refreshFormer(GroupRow own, ObjLongConsumer<NodeId> action) {

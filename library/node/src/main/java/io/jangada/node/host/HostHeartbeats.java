@@ -299,6 +299,7 @@ public final class HostHeartbeats extends SignalledWorker implements MessageRece
 
     @Override
     public void peerSending(NodeId peer) {
-        Optional.ofNullable(peers.get(peer)).ifPresent(host -> host.sends(clock.nanoTime()));
+        Optional.ofNullable(peers.get(peer))
+                .ifPresent(host -> host.sends(timing.heartbeatIntervalNanos(), clock.nanoTime()));
     }
 }

@@ -7,6 +7,7 @@ import io.jangada.core.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,9 @@ final class PeerHost {
     private volatile int leaders;
     private volatile List<GroupId> withoutLeader = List.of();
     private volatile long heardAtNanos;
-    private volatile long heartbeatAtNanos;
+    private volatile OptionalLong backlogAtNanos = OptionalLong.empty();
+    private long heartbeatAtNanos;
+    private long heartbeats;
     private long version;
     private long acknowledged;
     private long sentVersion;
@@ -39,7 +42,7 @@ final class PeerHost {
     private int waits;
 
     private int missed;
-    /** True if a heartbeat has arrived since the last one was sent. */
+    /** True if a heartbeat or other bytes have arrived since the last heartbeat was sent. */
     private boolean answers;
     /** True if such a heartbeat had a table or an unknown version. */
     private boolean awaitsAnswer;
@@ -97,6 +100,7 @@ final class PeerHost {
 
     synchronized void received(HostHeartbeat heartbeat, long nowNanos) {
         answers = true;
+        heartbeats++;
         heartbeatAtNanos = nowNanos;
         acknowledged = heartbeat.acknowledged();
         Map<Long, GroupRow> sent = heartbeat.table();
@@ -111,16 +115,25 @@ final class PeerHost {
     }
 
     /** Keeps the table while other bytes of the host arrive, because its heartbeats wait after them. */
-    synchronized void sends(long nowNanos) {
+    synchronized void sends(long intervalNanos, long nowNanos) {
+        answers = true;
+        if (heartbeats == 0 || nowNanos - heartbeatAtNanos > 2 * intervalNanos) {
+            backlogAtNanos = OptionalLong.of(nowNanos);
+        }
         if (version != 0) {
             heardAtNanos = nowNanos;
             missed = 0;
         }
     }
 
-    /** Returns for how long only other bytes than heartbeats have arrived. */
-    long backlogNanos() {
-        return heardAtNanos - heartbeatAtNanos;
+    /** Returns the latest time at which other bytes arrived while a heartbeat was overdue. */
+    OptionalLong backlogAtNanos() {
+        return backlogAtNanos;
+    }
+
+    /** Returns the number of heartbeats that have arrived. */
+    synchronized long heartbeats() {
+        return heartbeats;
     }
 
     /** Discards the table if the host is silent. Called once for each heartbeat interval. */

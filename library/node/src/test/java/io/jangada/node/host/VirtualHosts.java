@@ -72,6 +72,7 @@ final class VirtualHosts {
     long paused;
 
     boolean spreads;
+    int latencyMillis;
     int maxDelayMillis;
     long groupMessages;
     long hostBytes;
@@ -83,6 +84,7 @@ final class VirtualHosts {
     private final Map<Place, MemoryStorage> storages = new HashMap<>();
     private final Map<Place, MessageReceiver> receivers = new LinkedHashMap<>();
     private final Map<Place, Integer> removals = new HashMap<>();
+    private final Map<Long, Long> busyUntilNanos = new HashMap<>();
     private final List<Task> tasks = new ArrayList<>();
     private final List<Packet> network = new ArrayList<>();
     private long nowNanos = Group.MILLISECOND;
@@ -140,6 +142,23 @@ final class VirtualHosts {
         network.add(new Packet(new GroupId(group), message, nowNanos));
     }
 
+    /** Queues a message that needs this time on each link from a host. Later messages wait for it. */
+    void sendLarge(long host, long millis) {
+        busyUntilNanos.put(host, nextSendNanos(host) + millis * Group.MILLISECOND);
+    }
+
+    private long nextSendNanos(long host) {
+        return Math.max(nowNanos, busyUntilNanos.getOrDefault(host, 0L));
+    }
+
+    private void reportBytesOf(long host) {
+        receivers.forEach((place, receiver) -> {
+            if (place.host() != host && nextSendNanos(host) > nowNanos) {
+                receiver.peerSending(NodeId.of(host));
+            }
+        });
+    }
+
     /** Reports a new connection from a host whose version has only these features. */
     void announce(long host, Set<PeerFeature> features) {
         receivers.forEach((place, receiver) -> {
@@ -187,6 +206,7 @@ final class VirtualHosts {
         settle();
         for (long passed = 0; passed < millis; passed += STEP_MILLIS) {
             nowNanos += STEP_MILLIS * Group.MILLISECOND;
+            busyUntilNanos.keySet().forEach(this::reportBytesOf);
             settle();
         }
     }
@@ -259,8 +279,8 @@ final class VirtualHosts {
                 groupMessages++;
             }
             if (!lost.test(group, message)) {
-                network.add(
-                        new Packet(group, message, nowNanos + random.nextInt(maxDelayMillis + 1) * Group.MILLISECOND));
+                long delayNanos = (latencyMillis + random.nextInt(maxDelayMillis + 1)) * Group.MILLISECOND;
+                network.add(new Packet(group, message, nextSendNanos(host) + delayNanos));
             }
         }
 
