@@ -8,13 +8,13 @@ import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ final class GroupContacts {
     private final HostHeartbeats heartbeats;
     private final Set<NodeId> inContact = new HashSet<>();
     /** For each member without contact, the number of its host's heartbeats when the wait for its row started. */
-    private final Map<NodeId, Long> awaitedSince = new HashMap<>();
+    private final Map<NodeId, Long> awaitedSince = new ConcurrentHashMap<>();
     /** The nodes that have left the group while this one ran. They may have missed their removal. */
     private final Set<NodeId> former = new TreeSet<>();
 
@@ -44,6 +44,9 @@ final class GroupContacts {
     private List<NodeId> members = List.of();
     /** The latest identity that was committed. It stays valid if the node falls back to a membership without one. */
     private long committedIdentity;
+
+    /** True if a row of this follower's leader has agreed. A row that differs is then newer, not outdated. */
+    private boolean leaderConfirmed;
 
     private boolean anyWaiting;
 
@@ -107,6 +110,7 @@ final class GroupContacts {
         row = next;
         inContact.clear();
         awaitedSince.clear();
+        leaderConfirmed = false;
         outdated = true;
         groups.rowChanged();
         return true;
@@ -146,9 +150,10 @@ final class GroupContacts {
             if (agrees) {
                 inContact.add(member);
                 awaitedSince.remove(member);
+                leaderConfirmed |= member.equals(own.leader());
             }
             // On a slow link, the current row can wait after a large message, so its bytes count as contact.
-            boolean rowMayWait = !agrees && (awaitsRow(member, host) || (other != null && other.term() < own.term()));
+            boolean rowMayWait = !agrees && !leaderConfirmed && awaitsRow(member, host);
             OptionalLong backlogAtNanos = rowMayWait ? host.backlogAtNanos() : OptionalLong.empty();
             if (backlogAtNanos.isPresent()
                     && nowNanos - backlogAtNanos.getAsLong() < timing().electionTimeoutMinNanos()) {
@@ -175,8 +180,18 @@ final class GroupContacts {
      */
     private boolean awaitsRow(NodeId member, PeerHost host) {
         long arrived = host.heartbeats();
-        long waited = arrived - awaitedSince.computeIfAbsent(member, key -> arrived);
+        long waited = arrived - awaitedSince.computeIfAbsent(member, key -> arrived) - host.tableWaits();
         return waited * timing().heartbeatIntervalNanos() < timing().electionTimeoutMinNanos();
+    }
+
+    /**
+     * On a leader, restarts the wait for the row of a sender, because that node may just have returned. Thread-safe.
+     */
+    void heard(NodeId sender) {
+        GroupRow own = row;
+        if (own != null && own.leader().equals(heartbeats.self())) {
+            awaitedSince.remove(sender);
+        }
     }
 
     private void refreshFormer(GroupRow own, ObjLongConsumer<NodeId> action) {

@@ -87,6 +87,7 @@ public final class GroupTransport implements Transport {
                     Membership last = members.withKnownAddresses(notice.members());
                     receiver.receive(Extensions.formFor(receiver, new MovedNotice(notice.from(), notice.to(), last)));
                 } else if (isForOutsiders(content) || contacts.accepts(message.from())) {
+                    contacts.heard(message.from());
                     leadership.observe(content);
                     receiver.receive(Extensions.formFor(receiver, message));
                 }

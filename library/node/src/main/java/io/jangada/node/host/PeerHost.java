@@ -41,6 +41,9 @@ final class PeerHost {
     /** The number of intervals for which the sent table still delays the next one. */
     private int waits;
 
+    /** True if the latest heartbeat named a table that has not arrived. */
+    private boolean stale;
+
     private int missed;
     /** True if a heartbeat or other bytes have arrived since the last heartbeat was sent. */
     private boolean answers;
@@ -57,6 +60,11 @@ final class PeerHost {
     @Nullable
     GroupRow row(GroupId group) {
         return table.get(group.value());
+    }
+
+    /** Returns the number of intervals for which a missing acknowledgement can delay the next table of the host. */
+    int tableWaits() {
+        return table.size() / ROWS_PER_WAIT;
     }
 
     LeaderPolicy policy() {
@@ -105,7 +113,8 @@ final class PeerHost {
         acknowledged = heartbeat.acknowledged();
         Map<Long, GroupRow> sent = heartbeat.table();
         awaitsAnswer |= sent != null || heartbeat.version() != version;
-        if (sent != null || heartbeat.version() == version) {
+        stale = sent == null && heartbeat.version() != version;
+        if (!stale) {
             heardAtNanos = nowNanos;
             missed = 0;
         }
@@ -120,7 +129,7 @@ final class PeerHost {
         if (heartbeats == 0 || nowNanos - heartbeatAtNanos > 2 * intervalNanos) {
             backlogAtNanos = OptionalLong.of(nowNanos);
         }
-        if (version != 0) {
+        if (version != 0 && !stale) {
             heardAtNanos = nowNanos;
             missed = 0;
         }

@@ -10,9 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates large messages on slow links, which delay the rows of a group that has just changed. */
 class DelayedRowsTest {
@@ -27,6 +28,13 @@ class DelayedRowsTest {
         RESTARTED_HOST
     }
 
+    enum Failure {
+        STOPPED_LEADER,
+        RESTARTED_LEADER,
+        LEADER_RECEIVES_NOTHING,
+        STOPPED_FOLLOWERS
+    }
+
     @ParameterizedTest
     @EnumSource
     void aLeaderThatAllMembersKnowStays(Change change) {
@@ -39,7 +47,7 @@ class DelayedRowsTest {
             hosts.pass(random.nextBoolean() ? 0 : random.nextInt(100));
             for (int left = 1 + random.nextInt(3); left > 0; left--) {
                 hosts.sendLarge(1 + random.nextInt(2), 500 + random.nextInt(2_000));
-                hosts.pass(random.nextInt(150));
+                hosts.pass(random.nextInt(random.nextBoolean() ? 150 : 1_000));
             }
             for (int step = 0; step < 90; step++) {
                 hosts.pass(100);
@@ -52,8 +60,8 @@ class DelayedRowsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theBytesOfOtherGroupsDoNotHideAStoppedLeader(boolean restarts) {
+    @EnumSource
+    void theBytesOfOtherGroupsHideNoFailure(Failure failure) {
         for (int seed = 1; seed <= Seeds.count(20); seed++) {
             VirtualHosts hosts = hosts(seed);
             for (int host : VirtualHosts.ALL) {
@@ -63,15 +71,85 @@ class DelayedRowsTest {
             RaftStatus before = awaitLeader(hosts, VirtualHosts.ALL);
             long leader = before.leader().value();
             hosts.pass(hosts.random.nextInt(200));
-            hosts.stop(leader, GROUP);
-            if (restarts) {
-                hosts.start(leader, GROUP);
+            long follower = leader % 3 + 1;
+            boolean leaderFails = failure != Failure.STOPPED_FOLLOWERS;
+            switch (failure) {
+                case STOPPED_LEADER -> hosts.stop(leader, GROUP);
+                case RESTARTED_LEADER -> {
+                    hosts.stop(leader, GROUP);
+                    hosts.start(leader, GROUP);
+                }
+                case LEADER_RECEIVES_NOTHING ->
+                    hosts.lost = (group, message) -> message.to().value() == leader;
+                case STOPPED_FOLLOWERS -> List.of(follower, follower % 3 + 1).forEach(host -> hosts.stop(host, GROUP));
             }
             for (int i = 0; i < 4; i++) {
-                hosts.sendLarge(leader, 2_000);
+                hosts.sendLarge(leaderFails ? leader : follower, 2_000);
                 hosts.pass(2_000);
             }
-            assertThat(status(hosts, leader % 3 + 1).term()).as("seed %d", seed).isGreaterThan(before.term());
+            assertThat(status(hosts, leaderFails ? follower : leader))
+                    .as("seed %d", seed)
+                    .matches(now -> leaderFails ? now.term() > before.term() : !now.leads());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 10, 50, 1100", "0, 200, 200, 2000", "2000, 8000, 8000, 1100"})
+    void aFollowerLeavesAStoppedLeaderInTime(int ageMillis, int messageMillis, int periodMillis, int limitMillis) {
+        for (int seed = 1; seed <= Seeds.count(40); seed++) {
+            VirtualHosts hosts = hosts(seed);
+            startBoth(hosts, OTHER_GROUP);
+            startBoth(hosts, GROUP);
+            NodeId leader = awaitLeader(hosts, List.of(1, 2)).leader();
+            hosts.pass(ageMillis);
+            hosts.stop(leader.value(), GROUP);
+            hosts.pass(100);
+            for (int millis = 0; millis < limitMillis; millis += 50) {
+                hosts.sendLarge(leader.value(), millis % periodMillis == 0 ? messageMillis + 10 : 0);
+                hosts.pass(50);
+            }
+            assertThat(status(hosts, 3 - leader.value()).leader())
+                    .as("seed %d", seed)
+                    .isNotEqualTo(leader);
+        }
+    }
+
+    @Test
+    void aLeaderStaysIfAReturningFollowerSendsALargeMessage() {
+        for (int seed = 1; seed <= Seeds.count(20); seed++) {
+            VirtualHosts hosts = hosts(seed);
+            for (int host : VirtualHosts.ALL) {
+                hosts.start(host, GROUP);
+                hosts.start(host, OTHER_GROUP);
+            }
+            long leader = awaitLeader(hosts, VirtualHosts.ALL).leader().value();
+            long follower = leader % 3 + 1;
+            hosts.stop(follower, GROUP);
+            hosts.pass(2_000);
+            hosts.start(follower, GROUP);
+            awaitLeader(hosts, VirtualHosts.ALL);
+            hosts.kill(follower % 3 + 1);
+            hosts.sendLarge(follower, 3_000);
+            hosts.pass(2_500);
+            assertThat(status(hosts, leader).leads()).as("seed %d", seed).isTrue();
+        }
+    }
+
+    @Test
+    void aLeaderStaysIfBothHostsSendBeforeTheFirstHeartbeatOfTheFollower() {
+        for (int seed = 1; seed <= Seeds.count(20); seed++) {
+            VirtualHosts hosts = hosts(seed);
+            hosts.lost = (group, message) -> group.equals(HostHeartbeats.GROUP);
+            startBoth(hosts, GROUP);
+            NodeId leader = awaitLeader(hosts, List.of(1, 2)).leader();
+            hosts.lost = (group, message) -> false;
+            hosts.sendLarge(3 - leader.value(), 4_000);
+            hosts.pass(1_000);
+            hosts.sendLarge(leader.value(), 3_000);
+            hosts.pass(2_000);
+            assertThat(status(hosts, 3 - leader.value()).leader())
+                    .as("seed %d", seed)
+                    .isEqualTo(leader);
         }
     }
 
