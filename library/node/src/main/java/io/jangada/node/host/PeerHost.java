@@ -7,7 +7,6 @@ import io.jangada.core.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +22,8 @@ final class PeerHost {
     /** A table waits one interval for its acknowledgement for this many rows. After that, it counts as lost. */
     private static final int ROWS_PER_WAIT = 250;
 
+    final HeartbeatArrivals arrivals = new HeartbeatArrivals();
+
     private final NodeId id;
     private final Consumer<GroupId> changed;
     /** Empty while the host is silent. */
@@ -32,9 +33,6 @@ final class PeerHost {
     private volatile int leaders;
     private volatile List<GroupId> withoutLeader = List.of();
     private volatile long heardAtNanos;
-    private volatile OptionalLong backlogAtNanos = OptionalLong.empty();
-    private long heartbeatAtNanos;
-    private long heartbeats;
     private long version;
     private long acknowledged;
     private long sentVersion;
@@ -108,8 +106,7 @@ final class PeerHost {
 
     synchronized void received(HostHeartbeat heartbeat, long nowNanos) {
         answers = true;
-        heartbeats++;
-        heartbeatAtNanos = nowNanos;
+        arrivals.heartbeatArrived(nowNanos);
         acknowledged = heartbeat.acknowledged();
         Map<Long, GroupRow> sent = heartbeat.table();
         awaitsAnswer |= sent != null || heartbeat.version() != version;
@@ -126,23 +123,11 @@ final class PeerHost {
     /** Keeps the table while other bytes of the host arrive, because its heartbeats wait after them. */
     synchronized void sends(long intervalNanos, long nowNanos) {
         answers = true;
-        if (heartbeats == 0 || nowNanos - heartbeatAtNanos > 2 * intervalNanos) {
-            backlogAtNanos = OptionalLong.of(nowNanos);
-        }
+        arrivals.bytesArrived(intervalNanos, nowNanos);
         if (version != 0 && !stale) {
             heardAtNanos = nowNanos;
             missed = 0;
         }
-    }
-
-    /** Returns the latest time at which other bytes arrived while a heartbeat was overdue. */
-    OptionalLong backlogAtNanos() {
-        return backlogAtNanos;
-    }
-
-    /** Returns the number of heartbeats that have arrived. */
-    synchronized long heartbeats() {
-        return heartbeats;
     }
 
     /** Discards the table if the host is silent. Called once for each heartbeat interval. */
