@@ -50,4 +50,8 @@ await_health() { eventually curl -fs -m 60 "$client/health"; }
 
 put_keys() { for key in {10..32}; do ctl put "key$key" "$key" > /dev/null || fail "put key$key"; done; }
 
-check_keys() { [ "$(ctl get --prefix key --print-value-only)" = "$(seq 10 32)" ] || fail "keys are missing"; }
+check_keys() {
+    local values
+    values=$(ctl get --prefix key --print-value-only) || fail "get the keys"
+    [ "$values" = "$(seq 10 32)" ] || fail "expected the values 10 to 32, but got: ${values//$'\n'/ }"
+}
