@@ -1,7 +1,10 @@
 package io.jangada.kv.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateFile;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,6 +48,9 @@ final class RocksCapture implements Engine.Capture {
     private final List<String> newFiles = new ArrayList<>();
 
     private @Nullable Options options;
+    /** The folder of the collected files; null if it could not be created. */
+    private @Nullable Path links;
+
     private @Nullable RocksDB captured;
 
     /** Captures the database with this number. Does not wait for the disk. */
@@ -61,6 +67,7 @@ final class RocksCapture implements Engine.Capture {
     private void collect() {
         try {
             Path gathered = home.emptyCapture();
+            links = gathered;
             awaitFlush();
             db.disableFileDeletions();
             try {
@@ -135,7 +142,7 @@ final class RocksCapture implements Engine.Capture {
             if (name.startsWith(MANIFEST)) {
                 openCaptured();
             } else {
-                verify(home.captureFolder().resolve(name));
+                verify(requireNonNull(links).resolve(name));
             }
         } catch (RocksDBException | DamagedStoreException e) {
             if (e instanceof RocksDBException rocks && !RocksDatabase.isDamage(rocks)) {
@@ -168,7 +175,7 @@ final class RocksCapture implements Engine.Capture {
         if (database == null) {
             Options few = new Options().setMaxOpenFiles(16);
             options = few;
-            database = RocksDB.openReadOnly(few, home.captureFolder().toString());
+            database = RocksDB.openReadOnly(few, requireNonNull(links).toString());
             captured = database;
         }
         return database;
@@ -179,8 +186,7 @@ final class RocksCapture implements Engine.Capture {
         try {
             return openCaptured().get(key);
         } catch (RocksDBException e) {
-            throw new IOException(
-                    "cannot read the snapshot's files in " + home.captureFolder() + ": " + e.getMessage(), e);
+            throw new IOException("cannot read the snapshot's files in " + links + ": " + e.getMessage(), e);
         }
     }
 
@@ -195,6 +201,8 @@ final class RocksCapture implements Engine.Capture {
         if (few != null) {
             few.close();
         }
-        home.removeCaptureIfPossible();
+        if (links != null) {
+            FolderTree.deleteIfPossible(links);
+        }
     }
 }

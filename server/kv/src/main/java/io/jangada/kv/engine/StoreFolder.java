@@ -34,6 +34,8 @@ record StoreFolder(Path folder) {
     /** The folder in which the files of a snapshot are collected. A start ignores it. */
     private static final String CAPTURED = "captured";
 
+    private static final String CAPTURES = CAPTURED + "(-[0-9]+)?";
+
     /** The prefix of the folder from which the library of RocksDB is loaded. */
     private static final String LIBRARY = "library-";
 
@@ -43,7 +45,7 @@ record StoreFolder(Path folder) {
     private static final String DAMAGED = "damaged";
 
     private static final String OWN_NAMES =
-            String.join("|", NUMBERED, RESTORING, CAPTURED, LIBRARY + ".*", DAMAGED + "(-" + NUMBERED + ".*)?");
+            String.join("|", NUMBERED, RESTORING, CAPTURES, LIBRARY + ".*", DAMAGED + "(-" + NUMBERED + ".*)?");
 
     /** Opens the folder and creates it if necessary. */
     static StoreFolder open(Path folder) throws IOException {
@@ -157,8 +159,7 @@ record StoreFolder(Path folder) {
     /** Removes the remains of a crash or a restore. */
     void removeAllBut(long number) throws IOException {
         removeUnfinished();
-        FolderTree.delete(captureFolder());
-        for (Path found : named(LIBRARY + ".*")) {
+        for (Path found : named(CAPTURES + "|" + LIBRARY + ".*")) {
             FolderTree.deleteIfPossible(found);
         }
         for (Path found : databases()) {
@@ -168,21 +169,15 @@ record StoreFolder(Path folder) {
         }
     }
 
-    Path captureFolder() {
-        return folder.resolve(CAPTURED);
-    }
-
     /** Creates an empty folder for the files of a snapshot. */
     Path emptyCapture() throws IOException {
-        FolderTree.delete(captureFolder());
-        return PrivateFiles.createFolder(captureFolder());
-    }
-
-    /**
-     * Removes the files of a snapshot. If that fails, the next snapshot or start removes them or reports the reason.
-     */
-    void removeCaptureIfPossible() {
-        FolderTree.deleteIfPossible(captureFolder());
+        named(CAPTURES).forEach(FolderTree::deleteIfPossible);
+        Path free = folder.resolve(CAPTURED);
+        // Windows can keep a deleted link, and so its folder, while the database has the file open.
+        for (int number = 2; Files.exists(free); number++) {
+            free = folder.resolve(CAPTURED + "-" + number);
+        }
+        return PrivateFiles.createFolder(free);
     }
 
     /** Creates the unfinished database from these files, durably. */
