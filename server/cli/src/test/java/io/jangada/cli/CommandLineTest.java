@@ -208,6 +208,7 @@ class CommandLineTest {
                 ServerSocket third = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String endpoints = "--endpoints=" + cluster.endpoint(0) + "," + cluster.endpoint(1);
             String thirdUrl = "http://127.0.0.1:" + third.getLocalPort();
+            cluster.awaitClientUrls();
             succeeds("transfer", endpoints, "n1");
             succeeds("member", "add", endpoints, "n3", "--peer-url", thirdUrl);
             assertThat(out.toString())

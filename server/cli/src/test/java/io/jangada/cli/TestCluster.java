@@ -1,18 +1,24 @@
 package io.jangada.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.etcd.rpc.MemberListRequest;
 import io.jangada.ports.FreePorts;
 import io.jangada.server.JangadaServer;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +68,21 @@ final class TestCluster implements AutoCloseable {
         if (!starting.await(60, TimeUnit.SECONDS)) {
             close();
             throw new IllegalStateException("the servers are not ready after 60 s");
+        }
+    }
+
+    /** Waits until each server knows the client URLs of all. A server announces them after it is ready. */
+    void awaitClientUrls() {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        for (int i = 0; i < servers.size(); i++) {
+            ServerEndpoint server = ServerEndpoint.parse(endpoint(i), Duration.ofMinutes(1));
+            while (server.cluster().memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                    .anyMatch(member -> member.getClientURLsCount() == 0)) {
+                assertThat(System.nanoTime() - deadline)
+                        .as("the wait for the client URLs")
+                        .isNegative();
+                LockSupport.parkNanos(10_000_000);
+            }
         }
     }
 

@@ -35,6 +35,7 @@ class UserOptionTest {
     void oneLoginWorksOnAllServers() throws Exception {
         try (TestCluster cluster = new TestCluster(folder, 3);
                 TestTerminal terminal = new TestTerminal()) {
+            cluster.awaitClientUrls();
             addUsers(terminal, cluster.endpoint(0));
             String alice = "--user=alice:pw:alice";
             String root = "--user=root:pw:root";

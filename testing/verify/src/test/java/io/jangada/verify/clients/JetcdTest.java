@@ -20,7 +20,9 @@ import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.jangada.verify.process.EmbeddedTarget;
+import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -133,12 +135,17 @@ final class JetcdTest {
                     .statusMember("http://" + cluster.endpoints().get(node)));
             assertThat(status.getVersion()).startsWith("3.6.");
             assertThat(status.getLeader()).isNotZero();
+            Waiting.until(
+                    "all members have announced client URLs",
+                    Duration.ofMinutes(1),
+                    () -> client.getClusterClient().listMember().join().getMembers().stream()
+                            .noneMatch(member -> member.getClientURIs().isEmpty()),
+                    () -> "");
             Set<String> names = new HashSet<>();
             Set<Long> ids = new HashSet<>();
             for (Member member : await(client.getClusterClient().listMember()).getMembers()) {
                 names.add(member.getName());
                 ids.add(member.getId());
-                assertThat(member.getClientURIs()).isNotEmpty();
             }
             assertThat(names).containsExactlyInAnyOrder("member-1", "member-2", "member-3");
             assertThat(ids).contains(status.getLeader());
