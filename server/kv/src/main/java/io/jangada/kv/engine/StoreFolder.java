@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The folder of a store. It contains:
@@ -21,12 +23,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code db-<number>}: a database. The one with the highest number is used.
  *   <li>{@code restoring}: the new database while a snapshot is restored. A start ignores it. The restore takes effect
  *       when the folder is renamed to the next number.
- *   <li>{@code captured}: links to the files of a snapshot while one is taken.
+ *   <li>{@code captured}: links to the files of a snapshot while one is taken. If that folder cannot be deleted, the
+ *       next snapshot uses {@code captured-<number>}.
  * </ul>
  */
 record StoreFolder(Path folder) {
     /** The number of the unfinished database in {@code restoring}. */
     static final long UNFINISHED = 0;
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreFolder.class);
 
     private static final String PREFIX = "db-";
     private static final String NUMBERED = PREFIX + "[0-9]{8}";
@@ -158,22 +163,28 @@ record StoreFolder(Path folder) {
 
     /** Removes the remains of a crash or a restore. */
     void removeAllBut(long number) throws IOException {
-        removeUnfinished();
-        for (Path found : named(CAPTURES + "|" + LIBRARY + ".*")) {
-            FolderTree.deleteIfPossible(found);
-        }
-        for (Path found : databases()) {
-            if (!found.equals(database(number))) {
-                FolderTree.delete(found);
-            }
+        named(LIBRARY + ".*").forEach(FolderTree::deleteIfPossible);
+        removeOrWarn(named(String.join("|", RESTORING, CAPTURES, NUMBERED)).stream()
+                .filter(found -> !found.equals(database(number)))
+                .toList());
+    }
+
+    /** Wine keeps a deleted link, and so its folder, while the database has the file open. */
+    private static void removeOrWarn(List<Path> unused) {
+        unused.forEach(FolderTree::deleteIfPossible);
+        List<Path> remaining = unused.stream().filter(Files::exists).toList();
+        if (!remaining.isEmpty()) {
+            LOG.warn(
+                    "cannot delete the unused folders {}: their files are open or protected. If they remain after a"
+                            + " restart, stop the server and delete them",
+                    remaining);
         }
     }
 
     /** Creates an empty folder for the files of a snapshot. */
     Path emptyCapture() throws IOException {
-        named(CAPTURES).forEach(FolderTree::deleteIfPossible);
+        removeOrWarn(named(CAPTURES));
         Path free = folder.resolve(CAPTURED);
-        // Windows can keep a deleted link, and so its folder, while the database has the file open.
         for (int number = 2; Files.exists(free); number++) {
             free = folder.resolve(CAPTURED + "-" + number);
         }
@@ -200,7 +211,7 @@ record StoreFolder(Path folder) {
         FolderTree.delete(database(UNFINISHED));
     }
 
-    /** Removes a database that is no longer used. If that fails, the next start removes it or reports the reason. */
+    /** Removes a database that is no longer used. If that fails, the next start removes it or warns. */
     void removeIfPossible(long number) {
         FolderTree.deleteIfPossible(database(number));
     }
