@@ -192,12 +192,7 @@ public final class SegmentedLog implements Storage {
     @Override
     public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
         checkOpen();
-        try {
-            return reader.read(index, fromIndex, toIndex, maxBytes);
-        } catch (CorruptLogException e) {
-            writer.readFailed();
-            throw e;
-        }
+        return reader.read(index, fromIndex, toIndex, maxBytes);
     }
 
     private void checkOpen() throws IOException {

@@ -337,7 +337,6 @@ public final class SharedLog implements Closeable {
             return reader.read(replica.index(), fromIndex, toIndex, maxBytes);
         } catch (CorruptLogException e) {
             replica.setDamaged();
-            writer.readFailed();
             throw e;
         }
     }

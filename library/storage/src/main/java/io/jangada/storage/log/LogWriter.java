@@ -134,11 +134,6 @@ public final class LogWriter implements LogHead.Sink, Closeable {
         segments.startNext(header, ByteBuffer.allocate(0));
     }
 
-    /** See {@link SegmentWriter#readFailed}. Thread-safe. */
-    public void readFailed() {
-        segments.readFailed();
-    }
-
     /** Closes the files. Discards records that are not synced. */
     @Override
     public void close() throws IOException {

@@ -11,9 +11,13 @@ import io.jangada.storage.segment.SegmentAllocator;
 import io.jangada.storage.segment.SegmentRemover;
 import io.jangada.storage.segment.SegmentTail;
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Collects records in memory, writes them to the current segment, and continues in the next one.
@@ -21,10 +25,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe. Do not use it after it has thrown an exception.
  */
 public final class SegmentWriter implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentWriter.class);
+
     /** From about this size, the zeros for a write cost more than the allocation of its blocks. */
     private static final int LARGE_WRITE_BYTES = 32 << 10;
 
     private static final int FILL_AHEAD_BYTES = 4 << 20;
+
+    /** A check of the file slows the next sync on Linux. The checkpoint of an idle node comes after this time. */
+    private static final long CHECK_INTERVAL_NANOS = 50_000_000;
 
     private final Disk disk;
     private final SegmentAllocator allocator;
@@ -42,7 +51,10 @@ public final class SegmentWriter implements Closeable {
     /** The moving average of the bytes of a sync. */
     private long averageBytes;
 
-    private volatile boolean readFailed;
+    /** The name of the segment, or null without a file system. */
+    private @Nullable File file;
+
+    private long nextCheckNanos = System.nanoTime();
 
     /**
      * Continues a segment that is durable up to this offset.
@@ -56,6 +68,7 @@ public final class SegmentWriter implements Closeable {
         this.remover = remover;
         this.afterWrite = afterWrite;
         this.segment = segment;
+        this.file = fileOf(disk, segment.header());
         this.durable = end;
         // The zeros must not replace the mark after the last record.
         this.filledTo = segment.header().isSparse()
@@ -81,21 +94,30 @@ public final class SegmentWriter implements Closeable {
         return durable;
     }
 
-    /** Makes the next {@link #canAppend} check the file. Thread-safe. */
-    public void readFailed() {
-        readFailed = true;
+    /** Returns false if these bytes need the next segment. */
+    public boolean canAppend(long bytes) {
+        return !isFileLost() && hasRoomFor(bytes);
     }
 
-    /** Returns false if these bytes need the next segment. A log that ends in a short or missing file cannot start. */
-    public boolean canAppend(long bytes) throws IOException {
-        if (readFailed) {
-            readFailed = false;
-            if (segment.file().size() < header().capacity()
-                    || !disk.list().contains(FileNames.segment(header().number()))) {
-                return false;
-            }
+    /** Checks the file if that is due. A short or missing file accepts writes, but the log could not start. */
+    private boolean isFileLost() {
+        if (file == null || System.nanoTime() - nextCheckNanos < 0) {
+            return false;
         }
-        return hasRoomFor(bytes);
+        nextCheckNanos = System.nanoTime() + CHECK_INTERVAL_NANOS;
+        if (file.length() >= header().capacity()) {
+            return false;
+        }
+        LOG.warn(
+                "another program has deleted or truncated {}, so the log continues in a new file. Keep that program"
+                        + " away from the folder. Take a snapshot of each group before the next restart, which"
+                        + " otherwise needs the lost entries from other members",
+                file);
+        return true;
+    }
+
+    private static @Nullable File fileOf(Disk disk, SegmentHeader header) {
+        return disk.path(FileNames.segment(header.number())).map(Path::toFile).orElse(null);
     }
 
     /** Returns whether the segment has room for this number of bytes and for its end. */
@@ -188,8 +210,9 @@ public final class SegmentWriter implements Closeable {
         OpenSegment next = allocator.create(header, firstRecords);
         OpenSegment complete = segment;
         segment = next;
-        try (DiskFile file = complete.file()) {
-            new SegmentTail(disk, file, complete.header().segmentId()).writeEnd(Mark.endBefore(header, buffer.end()));
+        file = fileOf(disk, header);
+        try (DiskFile old = complete.file()) {
+            new SegmentTail(disk, old, complete.header().segmentId()).writeEnd(Mark.endBefore(header, buffer.end()));
         }
         remover.add(complete.header().number());
         durable = SegmentHeader.FIRST_RECORD_AT + (long) firstRecords.remaining();

@@ -403,11 +403,6 @@ public final class SharedWriter implements Closeable {
         }
     }
 
-    /** See {@link SegmentWriter#readFailed}. Thread-safe. */
-    public void readFailed() {
-        segments.readFailed();
-    }
-
     /** Closes the files. Discards records that are not synced. */
     @Override
     public void close() throws IOException {
