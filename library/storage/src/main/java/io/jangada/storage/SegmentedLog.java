@@ -214,6 +214,9 @@ public final class SegmentedLog implements Storage {
         closed = true;
         try {
             try {
+                if (!failure.isSet()) {
+                    writer.finish();
+                }
                 writer.close();
             } finally {
                 reader.close();

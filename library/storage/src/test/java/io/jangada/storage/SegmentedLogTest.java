@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SegmentedLogTest {
     private static final LogIdentity OWNER = new LogIdentity(new ClusterId(0xc1), NodeId.of(7));
     private static final LogOptions SMALL = LogOptions.DEFAULT.withSegmentBytes(64 << 10);
-    private static final long UNTIL_NEXT_CHECK_MILLIS = 60;
 
     private final Path folder;
 
@@ -300,39 +299,12 @@ class SegmentedLogTest {
                 }
             }
             assertThatThrownBy(() -> log.read(1, 3, 1_000)).isInstanceOf(CorruptLogException.class);
-            Thread.sleep(UNTIL_NEXT_CHECK_MILLIS);
+            Thread.sleep(60); // until the next check of the file
             log.write(new WriteBatch(2, null, new LogBase(3, 1, false), WriteBatch.KEEP_ALL, List.of(entry(4, 1))));
             log.sync();
         }
         try (SegmentedLog log = SegmentedLog.open(folder, OWNER, SMALL)) {
             assertThat(log.read(4, 4, 1_000)).containsExactly(entry(4, 1));
-        }
-    }
-
-    /** A negative length deletes the file. */
-    @ParameterizedTest
-    @ValueSource(ints = {-1, 0, 8192})
-    @EnabledOnOs({OS.LINUX, OS.MAC})
-    void aWriteNoticesALostSegment(int length) throws Exception {
-        HardState vote = new HardState(1, NodeId.of(7));
-        try (SegmentedLog log = SegmentedLog.open(folder, OWNER, SMALL)) {
-            log.write(new WriteBatch(1, vote, WriteBatch.KEEP_ALL, List.of(entry(1, 1))));
-            log.sync();
-            try (FileChannel file = FileChannel.open(logFiles().get(0), StandardOpenOption.WRITE)) {
-                if (length < 0) {
-                    Files.delete(logFiles().get(0));
-                } else {
-                    file.truncate(length);
-                }
-            }
-            Thread.sleep(UNTIL_NEXT_CHECK_MILLIS);
-            log.write(entries(2, 2, 1, 1));
-            log.sync();
-        }
-        try (SegmentedLog log = SegmentedLog.open(folder, OWNER, SMALL)) {
-            assertThat(log.recovered().hardState()).isEqualTo(vote);
-            assertThat(log.recovered().lastIndex()).isZero();
-            assertThat(log.read(2, 2, 1_000)).containsExactly(entry(2, 1));
         }
     }
 

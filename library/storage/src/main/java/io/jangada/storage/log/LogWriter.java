@@ -1,5 +1,7 @@
 package io.jangada.storage.log;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.format.Mark;
@@ -14,6 +16,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Appends to the log of one node. Writes the records to the current segment with each sync, and creates the next
@@ -22,6 +26,8 @@ import java.util.List;
  * <p>For the journal thread only. Do not use the writer after it has thrown an exception.
  */
 public final class LogWriter implements LogHead.Sink, Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
+
     private final LogFiles files;
     private final LogHead head;
     private final SegmentRemover remover;
@@ -132,6 +138,20 @@ public final class LogWriter implements LogHead.Sink, Closeable {
                 head.promised(),
                 head.index().hasEntriesAfterGap() ? SegmentHeader.SALVAGE : 0);
         segments.startNext(header, ByteBuffer.allocate(0));
+    }
+
+    /** Saves the vote in a new segment if the current one is lost, and all records are synced. */
+    public void finish() {
+        try {
+            if (segments.end() == segments.durable() && segments.isLost()) {
+                startNextSegment(0);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                    inGroup("cannot continue the log in {}. Check the folder"),
+                    files.disk().location(),
+                    e);
+        }
     }
 
     /** Closes the files. Discards records that are not synced. */

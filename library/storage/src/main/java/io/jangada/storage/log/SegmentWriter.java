@@ -3,7 +3,6 @@ package io.jangada.storage.log;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
-import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.Mark;
 import io.jangada.storage.format.SegmentHeader;
 import io.jangada.storage.segment.OpenSegment;
@@ -11,13 +10,9 @@ import io.jangada.storage.segment.SegmentAllocator;
 import io.jangada.storage.segment.SegmentRemover;
 import io.jangada.storage.segment.SegmentTail;
 import java.io.Closeable;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Collects records in memory, writes them to the current segment, and continues in the next one.
@@ -25,15 +20,10 @@ import org.slf4j.LoggerFactory;
  * <p>Not thread-safe. Do not use it after it has thrown an exception.
  */
 public final class SegmentWriter implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentWriter.class);
-
     /** From about this size, the zeros for a write cost more than the allocation of its blocks. */
     private static final int LARGE_WRITE_BYTES = 32 << 10;
 
     private static final int FILL_AHEAD_BYTES = 4 << 20;
-
-    /** A check of the file slows the next sync on Linux. The checkpoint of an idle node comes after this time. */
-    private static final long CHECK_INTERVAL_NANOS = 50_000_000;
 
     private final Disk disk;
     private final SegmentAllocator allocator;
@@ -51,10 +41,7 @@ public final class SegmentWriter implements Closeable {
     /** The moving average of the bytes of a sync. */
     private long averageBytes;
 
-    /** The name of the segment, or null without a file system. */
-    private @Nullable File file;
-
-    private long nextCheckNanos = System.nanoTime();
+    private SegmentWatch watch;
 
     /**
      * Continues a segment that is durable up to this offset.
@@ -68,7 +55,7 @@ public final class SegmentWriter implements Closeable {
         this.remover = remover;
         this.afterWrite = afterWrite;
         this.segment = segment;
-        this.file = fileOf(disk, segment.header());
+        this.watch = new SegmentWatch(disk, segment.header());
         this.durable = end;
         // The zeros must not replace the mark after the last record.
         this.filledTo = segment.header().isSparse()
@@ -94,30 +81,14 @@ public final class SegmentWriter implements Closeable {
         return durable;
     }
 
-    /** Returns false if these bytes need the next segment. */
-    public boolean canAppend(long bytes) {
-        return !isFileLost() && hasRoomFor(bytes);
+    /** Checks whether another program has deleted, truncated or replaced the segment. */
+    public boolean isLost() throws IOException {
+        return watch.isLost();
     }
 
-    /** Checks the file if that is due. A short or missing file accepts writes, but the log could not start. */
-    private boolean isFileLost() {
-        if (file == null || System.nanoTime() - nextCheckNanos < 0) {
-            return false;
-        }
-        nextCheckNanos = System.nanoTime() + CHECK_INTERVAL_NANOS;
-        if (file.length() >= header().capacity()) {
-            return false;
-        }
-        LOG.warn(
-                "another program has deleted or truncated {}, so the log continues in a new file. Keep that program"
-                        + " away from the folder. Take a snapshot of each group before the next restart, which"
-                        + " otherwise needs the lost entries from other members",
-                file);
-        return true;
-    }
-
-    private static @Nullable File fileOf(Disk disk, SegmentHeader header) {
-        return disk.path(FileNames.segment(header.number())).map(Path::toFile).orElse(null);
+    /** Returns false if these bytes need the next segment. A log that ends in a short or missing file cannot start. */
+    public boolean canAppend(long bytes) throws IOException {
+        return !watch.wasLost() && hasRoomFor(bytes);
     }
 
     /** Returns whether the segment has room for this number of bytes and for its end. */
@@ -210,10 +181,10 @@ public final class SegmentWriter implements Closeable {
         OpenSegment next = allocator.create(header, firstRecords);
         OpenSegment complete = segment;
         segment = next;
-        file = fileOf(disk, header);
-        try (DiskFile old = complete.file()) {
-            new SegmentTail(disk, old, complete.header().segmentId()).writeEnd(Mark.endBefore(header, buffer.end()));
+        try (DiskFile file = complete.file()) {
+            new SegmentTail(disk, file, complete.header().segmentId()).writeEnd(Mark.endBefore(header, buffer.end()));
         }
+        watch = new SegmentWatch(disk, next.header());
         remover.add(complete.header().number());
         durable = SegmentHeader.FIRST_RECORD_AT + (long) firstRecords.remaining();
         filledTo = next.header().isSparse() ? Blocks.roundUp(durable) : header.capacity();

@@ -396,7 +396,9 @@ public final class SharedWriter implements Closeable {
         if (!changed.isEmpty()) {
             finishWrite();
         }
-        if (!tables.lastWasComplete() || tables.replicas().stream().anyMatch(replica -> replica.lastRecord > proven)) {
+        if (segments.isLost()
+                || !tables.lastWasComplete()
+                || tables.replicas().stream().anyMatch(replica -> replica.lastRecord > proven)) {
             makeRoomFor(0);
             tables.requestComplete();
             finishWrite();

@@ -175,8 +175,8 @@ record StoreFolder(Path folder) {
         List<Path> remaining = unused.stream().filter(Files::exists).toList();
         if (!remaining.isEmpty()) {
             LOG.warn(
-                    "cannot delete the unused folders {}: their files are open or protected. If they remain after a"
-                            + " restart, stop the server and delete them",
+                    "cannot delete the unused folders {}: their files are open or protected. They take space and can"
+                            + " make a restore fail. Stop the server and delete them",
                     remaining);
         }
     }
