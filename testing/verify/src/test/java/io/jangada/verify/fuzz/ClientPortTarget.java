@@ -115,6 +115,8 @@ abstract class ClientPortTarget implements FuzzTarget {
                 .self(identity.self(), "127.0.0.1:1")
                 .membership(identity.initial())
                 .network(new LocalNetwork())
+                // The first command waits while Jazzer instruments the classes of the store.
+                .requestTimeout(Duration.ofMinutes(2))
                 .inMemory()
                 .start();
         real.propose(KvCommands.encode(CommandTarget.commands().get(0))).join();
