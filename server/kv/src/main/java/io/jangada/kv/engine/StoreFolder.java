@@ -211,7 +211,7 @@ record StoreFolder(Path folder) {
         FolderTree.delete(database(UNFINISHED));
     }
 
-    /** Removes a database that is no longer used. If that fails, the next start removes it or warns. */
+    /** Removes an unused database. If that fails, the next start removes it or warns. */
     void removeIfPossible(long number) {
         FolderTree.deleteIfPossible(database(number));
     }
