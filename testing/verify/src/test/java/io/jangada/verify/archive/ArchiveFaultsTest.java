@@ -24,6 +24,7 @@ import io.jangada.verify.process.Waiting;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,11 +54,12 @@ final class ArchiveFaultsTest {
 
     @Test
     void restoresEqualTheHistoryOfTheCluster() throws IOException {
-        List<String> flags = List.of("--backup-url=" + URL, "--backup-interval=1s", "--backup-full-interval=8s");
+        Path config = Files.writeString(folder.resolve("settings.yaml"), "backup-interval: 10s\n");
+        List<String> flags = List.of("--config=" + config);
         try (MinioServer minio = new MinioServer(folder);
                 RealCluster cluster = RealCluster.start(3, folder, flags, minio.settings.environment());
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
-            awaitArchived(cluster, 1);
+            long first = startArchive(cluster, channels, config);
             long last;
             try (ArchiveLoad load = new ArchiveLoad(channels)) {
                 killLeader(cluster, channels, load);
@@ -80,7 +82,7 @@ final class ArchiveFaultsTest {
                 awaitArchived(cluster, last);
             }
             assertThat(cluster.logs()).doesNotContain(S3Settings.SECRET);
-            compareRevisions(channels, last);
+            compareRevisions(cluster, channels, first, last);
             assertThat(LocalCommand.run("backup", "verify", URL, "--temp-dir=" + folder)
                             .output())
                     .contains("the restored states have the recorded hashes");
@@ -119,6 +121,22 @@ final class ArchiveFaultsTest {
         }
     }
 
+    /**
+     * Starts the archive after all members have joined, because a late member would cause a second timeline. Returns
+     * the first revision in the archive.
+     */
+    private static long startArchive(RealCluster cluster, MemberChannels channels, Path config) throws IOException {
+        try (ArchiveLoad load = new ArchiveLoad(channels)) {
+            load.awaitProgress();
+        }
+        Files.writeString(config, "backup-url: " + URL + "\nbackup-interval: 1s\nbackup-full-interval: 8s\n");
+        cluster.nodes().forEach(ServerNode::kill9);
+        cluster.nodes().forEach(ServerNode::start);
+        cluster.awaitServing(LIMIT);
+        awaitArchived(cluster, 1);
+        return (long) metric(cluster.nodes().get(0), "jangada_backup_revision");
+    }
+
     private static void killLeader(RealCluster cluster, MemberChannels channels, ArchiveLoad load) {
         load.awaitProgress();
         ServerNode leader = cluster.nodes().get(cluster.awaitLeader(channels, LIMIT));
@@ -147,13 +165,14 @@ final class ArchiveFaultsTest {
                 cluster::logs);
     }
 
-    private void compareRevisions(MemberChannels channels, long last) throws IOException {
+    private void compareRevisions(RealCluster cluster, MemberChannels channels, long first, long last)
+            throws IOException {
         try (BackupArchive archive = BackupArchive.open(ArchiveUrl.parse(URL), ArchiveKeys.NONE)) {
-            assertThat(archive.timelines()).hasSize(1);
+            assertThat(archive.timelines()).as(cluster::logs).hasSize(1);
             ArchiveTimeline timeline = archive.timelines().get(0);
             assertThat(timeline.spans()).as("spans between gaps").hasSize(1);
             assertThat(timeline.spans().get(0).fulls()).hasSizeGreaterThan(1);
-            for (long revision : new Random(50).longs(100, 1, last + 1).toArray()) {
+            for (long revision : new Random(50).longs(100, first, last + 1).toArray()) {
                 try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, folder, SILENT)) {
                     replay.runTo(RestoreGoal.ofRevision(revision));
                     assertThat(replay.store().revision()).isEqualTo(revision);
