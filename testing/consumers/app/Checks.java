@@ -1,16 +1,15 @@
 package app;
 
+import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The steps that all programs share. They use only the JDK. */
+/** The steps that all programs share. They need no library. */
 final class Checks {
     private Checks() {}
 
@@ -28,10 +27,8 @@ final class Checks {
         }
     }
 
-    static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
+    static String freeAddress() {
+        return "127.0.0.1:" + FreePorts.next();
     }
 
     static String get(URI uri) throws IOException {
