@@ -9,6 +9,8 @@ import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.seeds.Seeds;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +18,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests snapshots that consist of the store's own files: they are linked, and contain exactly the captured state. */
 class SnapshotFilesTest {
@@ -206,6 +212,41 @@ class SnapshotFilesTest {
             assertThatThrownBy(() -> store.restoreFiles(3, 1, List.of()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("in memory does not support snapshots that consist of files");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"restoring", "restoring-2", "captured", "db-00000000"})
+    @EnabledOnOs(OS.LINUX)
+    void undeletableRemainsPreventNeitherSnapshotsNorRestores(String name) throws IOException {
+        // Permissions do not restrict root, but the limit of 4,096 bytes for a path does.
+        String half = ("d".repeat(200) + "/").repeat(12);
+        Path place = folder.resolve("to");
+        Path outside = folder.resolve("deep");
+        Path inside = Files.createDirectories(place.resolve(name).resolve(half)).resolve("deep");
+        Files.createDirectories(outside.resolve(half));
+        Files.move(outside, inside);
+        try (KeyValueStore store = withFiles(place);
+                KeyValueStore source = KeyValueStore.inMemory()) {
+            fill(source, 1, 50, 100);
+            ByteArrayOutputStream stream = new ByteArrayOutputStream();
+            try (StateSnapshot held = source.snapshot().orElseThrow()) {
+                held.writeTo(stream);
+            }
+            store.restore(50, 1, new ByteArrayInputStream(stream.toByteArray()));
+            assertThat(store.stateHash()).isEqualTo(source.stateHash());
+            try (StateSnapshot held = store.snapshot().orElseThrow()) {
+                List<StateFile> files = held.files();
+                fill(store, 51, 60, 100);
+                store.restoreFiles(50, 1, files);
+            }
+            assertThat(store.stateHash()).isEqualTo(source.stateHash());
+        } finally {
+            Files.move(inside, outside);
+        }
+        try (KeyValueStore again = withFiles(place)) {
+            assertThat(again.lastApplied()).isEqualTo(50);
+            assertThat(names(place)).containsExactly("db-00000003");
         }
     }
 

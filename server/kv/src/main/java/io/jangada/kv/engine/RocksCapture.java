@@ -40,7 +40,6 @@ final class RocksCapture implements Engine.Capture {
     private final RocksDB db;
     private final Path folder;
     private final StoreFolder home;
-    private final long number;
     private final List<StateFile> files = new ArrayList<>();
     private final CompletableFuture<Void> collected;
     private @Nullable Exception failure;
@@ -53,13 +52,12 @@ final class RocksCapture implements Engine.Capture {
 
     private @Nullable RocksDB captured;
 
-    /** Captures the database with this number. Does not wait for the disk. */
-    RocksCapture(RocksDatabase database, StoreFolder home, long number) {
+    /** Captures the database in this folder. Does not wait for the disk. */
+    RocksCapture(RocksDatabase database, StoreFolder home, Path folder) {
         this.owner = database;
         this.db = database.db();
-        this.folder = home.database(number);
+        this.folder = folder;
         this.home = home;
-        this.number = number;
         this.collected = database.flushAndRun(this::collect);
     }
 
@@ -149,7 +147,7 @@ final class RocksCapture implements Engine.Capture {
                 throw new IOException(
                         "cannot read the file " + table + " of the key-value store: " + e.getMessage(), e);
             }
-            home.markDamaged(number, String.valueOf(e.getMessage()));
+            home.markDamaged(folder, String.valueOf(e.getMessage()));
             throw new DamagedStateException(
                     "the file " + table + " of the key-value store is damaged (" + e.getMessage()
                             + "), so no snapshot can be taken. Restart this node: it then rebuilds its state from its"

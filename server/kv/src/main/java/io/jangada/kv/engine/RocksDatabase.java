@@ -29,7 +29,6 @@ final class RocksDatabase implements AutoCloseable {
     private static final int CHANGE_BYTES = 48;
 
     private final StoreFolder home;
-    private final long number;
     private final Path folder;
     private final RocksTuning tuning;
     private final RocksDB db;
@@ -43,16 +42,14 @@ final class RocksDatabase implements AutoCloseable {
     /** The files of the last capture, which were all verified since the database was opened. */
     volatile Set<String> verifiedFiles = Set.of();
 
-    private RocksDatabase(StoreFolder home, long number, RocksTuning tuning, RocksDB db) {
+    private RocksDatabase(StoreFolder home, Path folder, RocksTuning tuning, RocksDB db) {
         this.home = home;
-        this.number = number;
-        this.folder = home.database(number);
+        this.folder = folder;
         this.tuning = tuning;
         this.db = db;
     }
 
-    static RocksDatabase open(StoreFolder home, long number) throws IOException {
-        Path folder = home.database(number);
+    static RocksDatabase open(StoreFolder home, Path folder) throws IOException {
         PrivateFiles.createFolders(folder);
         RocksTuning tuning = new RocksTuning();
         try {
@@ -63,8 +60,8 @@ final class RocksDatabase implements AutoCloseable {
                 db.close();
                 throw e;
             }
-            home.restrictFiles(number);
-            return new RocksDatabase(home, number, tuning, db);
+            home.restrictFiles(folder);
+            return new RocksDatabase(home, folder, tuning, db);
         } catch (RocksDBException e) {
             tuning.close();
             throw isDamage(e)
@@ -120,7 +117,7 @@ final class RocksDatabase implements AutoCloseable {
             return new EngineException("cannot " + what + " the key-value store in " + folder + ": " + text, e);
         }
         try {
-            home.markDamaged(number, text);
+            home.markDamaged(folder, text);
         } catch (IOException unmarked) {
             e.addSuppressed(unmarked);
         }
@@ -233,7 +230,7 @@ final class RocksDatabase implements AutoCloseable {
             db.close();
             unlogged.close();
             tuning.close();
-            home.restrictFiles(number);
+            home.restrictFiles(folder);
         }
     }
 }

@@ -23,11 +23,11 @@ public final class RocksEngine implements Engine {
     private boolean replaced;
     private boolean closed;
 
-    private RocksEngine(StoreFolder home, long number) throws IOException {
+    private RocksEngine(StoreFolder home, long number, Path folder) throws IOException {
         this.home = home;
         this.number = number;
-        this.folder = home.database(number);
-        this.database = RocksDatabase.open(home, number);
+        this.folder = folder;
+        this.database = RocksDatabase.open(home, folder);
         this.reclaim = new RocksReclaim(database, folder);
     }
 
@@ -60,7 +60,7 @@ public final class RocksEngine implements Engine {
             throw new DamagedStoreException(RocksDatabase.damaged(home.database(newest), damage), null);
         }
         NativeCode.load("RocksDB", RocksEngine::loadLibrary, folder);
-        RocksEngine engine = new RocksEngine(home, newest);
+        RocksEngine engine = new RocksEngine(home, newest, home.database(newest));
         try {
             home.removeAllBut(engine.number);
             return engine;
@@ -163,29 +163,27 @@ public final class RocksEngine implements Engine {
     /** Writes the new database under a temporary name, makes it durable, and renames it. */
     @Override
     public Engine replaceBy(Filling filling) throws IOException {
-        home.removeUnfinished();
-        return finish(filling);
+        return replaceBy(List.of(), filling);
     }
 
-    private Engine finish(Filling filling) throws IOException {
-        try (RocksEngine fresh = new RocksEngine(home, StoreFolder.UNFINISHED)) {
+    private Engine finish(Path unfinished, Filling filling) throws IOException {
+        try (RocksEngine fresh = new RocksEngine(home, number + 1, unfinished)) {
             filling.into(fresh);
             fresh.flush();
         }
-        home.adopt(number + 1);
+        home.adopt(unfinished, number + 1);
         replaced = true;
-        return new RocksEngine(home, number + 1);
+        return new RocksEngine(home, number + 1, home.database(number + 1));
     }
 
     /** Links tables instead of copying them where the file system allows it: RocksDB never modifies a table. */
     @Override
     public Engine replaceBy(List<StateFile> files, Filling lastTouches) throws IOException {
-        home.removeUnfinished();
-        home.fill(files);
+        Path unfinished = home.createUnfinished(files);
         for (StateFile file : files) {
             try {
                 if (StoreFolder.isImmutable(file.name())) {
-                    RocksCapture.verify(home.database(StoreFolder.UNFINISHED).resolve(file.name()));
+                    RocksCapture.verify(unfinished.resolve(file.name()));
                 }
             } catch (RocksDBException | DamagedStoreException e) {
                 throw new IOException(
@@ -194,12 +192,12 @@ public final class RocksEngine implements Engine {
                         e);
             }
         }
-        return finish(lastTouches);
+        return finish(unfinished, lastTouches);
     }
 
     @Override
     public Optional<Capture> capture() {
-        return Optional.of(new RocksCapture(database, home, number));
+        return Optional.of(new RocksCapture(database, home, folder));
     }
 
     /** Closes the database. Call {@link #flush} first to be sure that the last writes are durable. */

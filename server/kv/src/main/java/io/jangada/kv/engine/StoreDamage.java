@@ -14,7 +14,7 @@ public final class StoreDamage {
      */
     public static void report(Path folder, String reason) throws IOException {
         StoreFolder home = StoreFolder.open(folder);
-        home.markDamaged(home.newest(), reason);
+        home.markDamaged(home.database(home.newest()), reason);
     }
 
     /**

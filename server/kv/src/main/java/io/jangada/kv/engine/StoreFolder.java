@@ -23,14 +23,13 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code db-<number>}: a database. The one with the highest number is used.
  *   <li>{@code restoring}: the new database while a snapshot is restored. A start ignores it. The restore takes effect
  *       when the folder is renamed to the next number.
- *   <li>{@code captured}: links to the files of a snapshot while one is taken. If that folder cannot be deleted, the
- *       next snapshot uses {@code captured-<number>}.
+ *   <li>{@code captured}: links to the files of a snapshot while one is taken.
  * </ul>
+ *
+ * <p>If {@code restoring} or {@code captured} cannot be deleted, the next such folder gets a number:
+ * {@code captured-2}.
  */
 record StoreFolder(Path folder) {
-    /** The number of the unfinished database in {@code restoring}. */
-    static final long UNFINISHED = 0;
-
     private static final Logger LOG = LoggerFactory.getLogger(StoreFolder.class);
 
     private static final String PREFIX = "db-";
@@ -39,7 +38,8 @@ record StoreFolder(Path folder) {
     /** The folder in which the files of a snapshot are collected. A start ignores it. */
     private static final String CAPTURED = "captured";
 
-    private static final String CAPTURES = CAPTURED + "(-[0-9]+)?";
+    private static final String OPTIONAL_NUMBER = "(-[0-9]+)?";
+    private static final String TEMPORARY = "(" + RESTORING + "|" + CAPTURED + ")" + OPTIONAL_NUMBER;
 
     /** The prefix of the folder from which the library of RocksDB is loaded. */
     private static final String LIBRARY = "library-";
@@ -50,7 +50,7 @@ record StoreFolder(Path folder) {
     private static final String DAMAGED = "damaged";
 
     private static final String OWN_NAMES =
-            String.join("|", NUMBERED, RESTORING, CAPTURES, LIBRARY + ".*", DAMAGED + "(-" + NUMBERED + ".*)?");
+            String.join("|", NUMBERED, TEMPORARY, LIBRARY + ".*", DAMAGED + "(-" + NUMBERED + ".*)?");
 
     /** Opens the folder and creates it if necessary. */
     static StoreFolder open(Path folder) throws IOException {
@@ -71,16 +71,15 @@ record StoreFolder(Path folder) {
     Path database(long number) {
         // String.format would load locales, which delays the start.
         String digits = Long.toString(number);
-        String name = PREFIX + "0".repeat(Math.max(0, 8 - digits.length())) + digits;
-        return folder.resolve(number == UNFINISHED ? RESTORING : name);
+        return folder.resolve(PREFIX + "0".repeat(Math.max(0, 8 - digits.length())) + digits);
     }
 
     /**
      * Gives the files of a database mode 600. RocksDB creates them with the umask of the process, and its Java API
      * cannot change that. Until this call, the mode of their folder protects them.
      */
-    void restrictFiles(long number) {
-        try (Stream<Path> files = Files.list(database(number))) {
+    void restrictFiles(Path database) {
+        try (Stream<Path> files = Files.list(database)) {
             files.forEach(PrivateFiles::restrict);
         } catch (IOException | UncheckedIOException e) {
             // The mode of the folder still protects them.
@@ -110,15 +109,14 @@ record StoreFolder(Path folder) {
     }
 
     /** Gives the finished database this number, durably. The next start uses it. */
-    void adopt(long number) throws IOException {
-        DurableFiles.rename(database(UNFINISHED), database(number));
+    void adopt(Path finished, long number) throws IOException {
+        DurableFiles.rename(finished, database(number));
     }
 
     /** Records for the next start that this database is damaged. */
-    void markDamaged(long number, String reason) throws IOException {
+    void markDamaged(Path database, String reason) throws IOException {
         Path mark = folder.resolve(DAMAGED);
-        PrivateFiles.write(
-                mark, (database(number).getFileName() + "\n" + reason + "\n").getBytes(StandardCharsets.UTF_8));
+        PrivateFiles.write(mark, (database.getFileName() + "\n" + reason + "\n").getBytes(StandardCharsets.UTF_8));
         DurableFiles.syncFile(mark);
         RealDisk.syncFolder(folder);
     }
@@ -153,10 +151,7 @@ record StoreFolder(Path folder) {
     /** Renames a damaged database so that no start uses it, and returns its new path. */
     Path setAside(long number) throws IOException {
         Path database = database(number);
-        Path aside = folder.resolve(DAMAGED + "-" + database.getFileName());
-        for (int copy = 2; Files.exists(aside); copy++) {
-            aside = folder.resolve(DAMAGED + "-" + database.getFileName() + "-" + copy);
-        }
+        Path aside = freePath(DAMAGED + "-" + database.getFileName());
         DurableFiles.rename(database, aside);
         return aside;
     }
@@ -164,7 +159,7 @@ record StoreFolder(Path folder) {
     /** Removes the remains of a crash or a restore. */
     void removeAllBut(long number) throws IOException {
         named(LIBRARY + ".*").forEach(FolderTree::deleteIfPossible);
-        removeOrWarn(named(String.join("|", RESTORING, CAPTURES, NUMBERED)).stream()
+        removeOrWarn(named(String.join("|", TEMPORARY, NUMBERED)).stream()
                 .filter(found -> !found.equals(database(number)))
                 .toList());
     }
@@ -175,40 +170,45 @@ record StoreFolder(Path folder) {
         List<Path> remaining = unused.stream().filter(Files::exists).toList();
         if (!remaining.isEmpty()) {
             LOG.warn(
-                    "cannot delete the unused folders {}: their files are open or protected. They take space and can"
-                            + " make a restore fail. Stop the server and delete them",
+                    "cannot delete the unused folders {}: their files are open or protected. To free their space, stop"
+                            + " the server and delete them",
                     remaining);
         }
     }
 
     /** Creates an empty folder for the files of a snapshot. */
     Path emptyCapture() throws IOException {
-        removeOrWarn(named(CAPTURES));
-        Path free = folder.resolve(CAPTURED);
-        for (int number = 2; Files.exists(free); number++) {
-            free = folder.resolve(CAPTURED + "-" + number);
-        }
-        return PrivateFiles.createFolder(free);
+        return emptyFolder(CAPTURED);
     }
 
-    /** Creates the unfinished database from these files, durably. */
-    void fill(List<StateFile> files) throws IOException {
-        Path target = PrivateFiles.createFolder(database(UNFINISHED));
+    private Path emptyFolder(String name) throws IOException {
+        removeOrWarn(named(name + OPTIONAL_NUMBER));
+        return PrivateFiles.createFolder(freePath(name));
+    }
+
+    private Path freePath(String name) {
+        Path free = folder.resolve(name);
+        for (int number = 2; Files.exists(free); number++) {
+            free = folder.resolve(name + "-" + number);
+        }
+        return free;
+    }
+
+    /** Creates the unfinished database from these files, durably, and returns its folder. */
+    Path createUnfinished(List<StateFile> files) throws IOException {
+        Path target = emptyFolder(RESTORING);
         for (StateFile file : files) {
             Path copy = target.resolve(file.name());
             PrivateFiles.linkOrCopy(file, copy, isImmutable(file.name()));
             DurableFiles.syncFile(copy);
         }
         RealDisk.syncFolder(target);
+        return target;
     }
 
     /** Returns whether RocksDB never modifies the file with this name: a table or a file of values. */
     static boolean isImmutable(String name) {
         return name.endsWith(TABLE) || name.endsWith(BlobFile.SUFFIX);
-    }
-
-    void removeUnfinished() throws IOException {
-        FolderTree.delete(database(UNFINISHED));
     }
 
     /** Removes an unused database. If that fails, the next start removes it or warns. */
