@@ -136,10 +136,15 @@ record StoreFolder(Path folder) {
             // The marked database was set aside or replaced by a snapshot.
             Files.delete(mark);
         }
-        // Without this file, RocksDB would create an empty database in the folder and delete the tables.
-        boolean incomplete =
-                Files.exists(database) && !Files.exists(database.resolve("CURRENT")) && hasTables(database);
-        return incomplete ? "the file CURRENT is missing" : null;
+        Path current = database.resolve("CURRENT");
+        if (!Files.exists(current)) {
+            // Without this file, RocksDB would create an empty database in the folder and delete the tables.
+            return Files.exists(database) && hasTables(database) ? "the file CURRENT is missing" : null;
+        }
+        // RocksDB reports a missing manifest as an I/O error, not as damage.
+        String manifest = Files.readString(current, StandardCharsets.ISO_8859_1).strip();
+        boolean missing = manifest.matches("MANIFEST-[0-9]+") && Files.notExists(database.resolve(manifest));
+        return missing ? "the file " + manifest + " is missing" : null;
     }
 
     private static boolean hasTables(Path database) throws IOException {
@@ -151,6 +156,12 @@ record StoreFolder(Path folder) {
     /** Renames a damaged database so that no start uses it, and returns its new path. */
     Path setAside(long number) throws IOException {
         Path database = database(number);
+        // The next start would otherwise open a previous database, which can be partly deleted.
+        for (Path previous : databases()) {
+            if (!previous.equals(database)) {
+                DurableFiles.rename(previous, database.resolve(folder.relativize(previous)));
+            }
+        }
         Path aside = freePath(DAMAGED + "-" + database.getFileName());
         DurableFiles.rename(database, aside);
         return aside;
