@@ -68,8 +68,9 @@ final class LostObjects {
         long kept = settings.retention().toMillis();
         long sinceMillis = kept > 0 ? clock.epochMillis() - kept + ArchivePoint.TOLERANCE_MILLIS : Long.MIN_VALUE;
         Set<ParentLink> recorded = new LinkedHashSet<>();
+        Set<ParentLink> recordedEnds = new LinkedHashSet<>();
         List<ArchiveObject> ends = new ArrayList<>();
-        for (String timeline : history(head.timeline(), recorded)) {
+        for (String timeline : history(head.timeline(), recorded, recordedEnds)) {
             List<ArchivePoint> points = recorded.stream()
                     .filter(link ->
                             link.parent().equals(timeline) && link.point().timeMillis() > sinceMillis)
@@ -91,6 +92,13 @@ final class LostObjects {
                 }
             }
         }
+        ends.forEach(end -> recordedEnds.remove(new ParentLink(end.timeline(), end.to())));
+        for (ParentLink end : recordedEnds) {
+            ArchivePoint point = end.point();
+            if (point.timeMillis() > sinceMillis && point.index() > reportedIndex(end.parent()) && isReplaced(end)) {
+                reportLossBefore(end.parent(), point);
+            }
+        }
         // Each timeline has its own records, so that they outlast the deletion of an ancestor.
         String folder = ParentLink.endsFolder(head.timeline());
         Set<ParentLink> own = new HashSet<>(ParentLink.list(objects, folder));
@@ -103,7 +111,7 @@ final class LostObjects {
     }
 
     /** Returns the timelines of this cluster and their ancestors, and adds the points that they have recorded. */
-    private Set<String> history(String own, Set<ParentLink> recorded) throws IOException {
+    private Set<String> history(String own, Set<ParentLink> recorded, Set<ParentLink> recordedEnds) throws IOException {
         Map<String, Long> clusters = new TreeMap<>();
         TimelineName.list(objects).forEach(name -> clusters.put(name.toString(), name.cluster()));
         Set<String> found = new TreeSet<>();
@@ -114,15 +122,33 @@ final class LostObjects {
                 clusters.keySet().stream()
                         .filter(name -> cluster.equals(clusters.get(name)))
                         .forEach(open::add);
-                for (String folder : List.of(ParentLink.folder(next), ParentLink.endsFolder(next))) {
-                    for (ParentLink link : ParentLink.list(objects, folder)) {
-                        recorded.add(link);
-                        open.add(link.parent());
-                    }
+                List<ParentLink> parents = ParentLink.list(objects, ParentLink.folder(next));
+                List<ParentLink> ends = ParentLink.list(objects, ParentLink.endsFolder(next));
+                recordedEnds.addAll(ends);
+                for (List<ParentLink> links : List.of(parents, ends)) {
+                    recorded.addAll(links);
+                    links.forEach(link -> open.add(link.parent()));
                 }
             }
         }
         return found;
+    }
+
+    /**
+     * Returns whether the segment of a recorded end is missing, and another one has its index. Without that end, the
+     * timeline can match an old disk image, which then continues it with another history.
+     */
+    private boolean isReplaced(ParentLink end) throws IOException {
+        ArchivePoint point = end.point().link();
+        List<ArchiveObject> next = new ArrayList<>();
+        ArchiveObject.list(
+                objects,
+                end.parent(),
+                ArchiveObject.Kind.CHANGES,
+                point.index(),
+                segment -> next.add(segment) && segment.to().index() == point.index());
+        return next.stream().noneMatch(segment -> segment.to().link().equals(point))
+                && next.stream().anyMatch(segment -> segment.from().index() < point.index());
     }
 
     /** Returns whether an operator has deleted the timeline. Empty folders and records of ends can remain. */

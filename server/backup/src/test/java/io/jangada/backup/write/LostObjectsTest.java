@@ -50,6 +50,27 @@ final class LostObjectsTest extends WithRigs {
         assertThat(archive.lossesOfANewLeader()).isOne();
     }
 
+    /** Without its end, a timeline can match an old disk image, which then continues it. */
+    @ParameterizedTest
+    @CsvSource({"true, 0, 1, 1", "true, 5, 1, 1", "false, 0, 1, 0", "false, 5, 1, 0", "true, 5, 3, 0"})
+    void anotherSegmentDoesNotHideALostEnd(boolean isLost, int longer, int ageDays, int losses) throws IOException {
+        Archive archive = new Archive();
+        ArchiveObject end = archive.chain(OLD, 1, ageDays).get(4);
+        archive.member.objects.create(
+                ParentLink.endsFolder(OWN) + new ParentLink(OLD, end.to()).name(), ObjectContent.EMPTY);
+        if (isLost) {
+            archive.member.objects.delete(end.path());
+        }
+        ArchivePoint to = new ArchivePoint(end.to().index() + longer, end.to().timeMillis(), 9, 9);
+        ArchiveObject other = new ArchiveObject(OLD, end.kind(), end.from(), to, end.chain(), 0);
+        archive.member.objects.create(other.path(), ObjectContent.EMPTY);
+
+        assertThat(archive.lossesOfANewLeader()).isEqualTo(losses);
+        LostObjects image = archive.leader();
+        image.check(other);
+        assertThat(image.losses()).isEqualTo(losses);
+    }
+
     @Test
     void theDeletionOfAWholeTimelineIsNoLoss() throws IOException {
         Archive archive = new Archive();
