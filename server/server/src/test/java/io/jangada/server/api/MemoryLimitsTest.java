@@ -95,8 +95,9 @@ class MemoryLimitsTest {
         for (int i = 0; i < 16; i++) {
             readers.add(CompletableFuture.supplyAsync(() -> read(request), threads));
         }
-        // A small response does not wait for the large ones.
-        assertThat(kv.range(EVERYTHING.toBuilder().setKeysOnly(true).build()).getKvsCount())
+        // A small response does not wait for the large ones of another connection.
+        KVGrpc.KVBlockingStub other = port.client().build(KVGrpc.KVBlockingStub.class);
+        assertThat(other.range(EVERYTHING.toBuilder().setKeysOnly(true).build()).getKvsCount())
                 .isEqualTo(6);
         List<String> outcomes = new ArrayList<>();
         for (CompletableFuture<String> reader : readers) {

@@ -111,8 +111,8 @@ public final class RealCluster implements KvTarget {
     }
 
     /** Starts a cluster that can be partitioned, and waits until all nodes serve. */
-    public static RealCluster startWithLinks(int size, Path folder) {
-        return startWithLinks(size, folder, "http", unused -> List.of());
+    public static RealCluster startWithLinks(int size, Path folder, String... flags) {
+        return startWithLinks(size, folder, "http", unused -> List.of(flags));
     }
 
     /**

@@ -20,8 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs scenarios of the Raft labs in real time, and prints the figures that the course prints. */
-@Tag("slow")
+/**
+ * Runs scenarios of the Raft labs in real time, and prints the figures that the course prints. They need an idle
+ * machine, because a leader rejects commands after 300 ms without an answer. {@link RaftLabTest} uses virtual time.
+ */
+@Tag("long")
 @Isolated("the course prescribes timeouts")
 class RaftLabRealTimeTest {
     private static final long SEED = 1;
@@ -33,7 +36,6 @@ class RaftLabRealTimeTest {
     }
 
     @TestFactory
-    @Tag("long")
     Stream<DynamicTest> persistenceAndSnapshotsPass() {
         return play(Set.of(LabPart.PERSISTENCE, LabPart.SNAPSHOTS), 1);
     }
