@@ -409,8 +409,10 @@ class DamageRepairTest {
     /** Flips a bit of a value in the store, in place, so that snapshots that link to its file are damaged too. */
     private static Path damage(Path data, int key) throws IOException {
         String part = value(key).substring(80, 112).toString(ISO_8859_1);
+        // After several snapshots, RocksDB merges and deletes tables at any time. The files of large values stay.
+        String kind = key == LARGE ? "blob" : "sst";
         for (Path database : files(data.resolve("kv"), "db-.*")) {
-            for (Path file : files(database, ".*\\.(sst|blob)")) {
+            for (Path file : files(database, ".*\\." + kind)) {
                 int offset = Files.readString(file, ISO_8859_1).indexOf(part);
                 if (offset >= 0) {
                     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
