@@ -25,10 +25,10 @@ import java.util.function.Supplier;
  * Builds responses whose size depends on the state, within the budget, and sends them.
  *
  * <p>Small responses are read at once. If a read turns out to be large or costly, it begins again on separate threads,
- * so such reads delay each other but never a small one. There, it ends only with its call. If memory is short, the read
- * is discarded, waits for more memory than it had reached, and begins again. So no waiting read holds memory or a
- * thread, and a query can run several times. It passes the size of each key-value pair that it visits to its meter, and
- * then the negative size if it does not keep the pair.
+ * so that small reads of other connections do not wait for it. There, it ends only with its call. If memory is short,
+ * the read is discarded, waits for more memory than it had reached, and begins again. So no waiting read holds memory
+ * or a thread, and a query can run several times. It passes the size of each key-value pair that it visits to its
+ * meter, and then the negative size if it does not keep the pair.
  */
 public final class StoreReads {
     /** The maximum memory of a response that is read at once. Every single key fits. */
