@@ -7,6 +7,7 @@ import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ObjectReader;
+import io.jangada.backup.format.ParentLink;
 import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ArchiveUrl;
@@ -30,14 +31,17 @@ public final class BackupArchive implements AutoCloseable {
     private final ArchiveUrl url;
     private final ObjectReader reader;
     private final List<ArchiveTimeline> timelines;
+    private final List<ParentLink> recordedEnds;
 
     /** Each timeline with all those that it continues, and itself. */
     private final Map<ArchiveTimeline, Set<ArchiveTimeline>> histories = new HashMap<>();
 
-    private BackupArchive(ArchiveUrl url, ObjectReader reader, List<ArchiveTimeline> timelines) {
+    private BackupArchive(
+            ArchiveUrl url, ObjectReader reader, List<ArchiveTimeline> timelines, List<ParentLink> recordedEnds) {
         this.url = url;
         this.reader = reader;
         this.timelines = timelines;
+        this.recordedEnds = recordedEnds;
         timelines.forEach(timeline -> histories.put(timeline, addHistory(timeline, new HashSet<>())));
     }
 
@@ -51,15 +55,21 @@ public final class BackupArchive implements AutoCloseable {
             throws IOException {
         ObjectStore objects = downloads.store();
         try {
+            List<TimelineName> names = TimelineName.list(objects);
+            // An end is recorded after its segment, so this order sees both.
+            List<ParentLink> recordedEnds = new ArrayList<>();
+            for (TimelineName name : names) {
+                recordedEnds.addAll(ParentLink.list(objects, ParentLink.endsFolder(name.toString())));
+            }
             List<ArchiveTimeline> timelines = new ArrayList<>();
-            for (TimelineName name : TimelineName.list(objects)) {
+            for (TimelineName name : names) {
                 timelines.add(ArchiveTimeline.read(objects, name, clock));
             }
             timelines.removeIf(timeline -> timeline.end() == null);
             if (timelines.isEmpty()) {
                 throw new ArchiveException("there are no backups at " + url + ". Name the backup-url of the servers");
             }
-            return new BackupArchive(url, new ObjectReader(downloads, keys), timelines);
+            return new BackupArchive(url, new ObjectReader(downloads, keys), timelines, recordedEnds);
         } catch (Throwable e) {
             objects.close();
             throw e;
@@ -72,6 +82,14 @@ public final class BackupArchive implements AutoCloseable {
 
     ObjectReader reader() {
         return reader;
+    }
+
+    /** Returns the ends of chains that any cluster has seen in this timeline. */
+    Set<ArchivePoint> recordedEndsOf(ArchiveTimeline timeline) {
+        return recordedEnds.stream()
+                .filter(link -> link.parent().equals(timeline.name().toString()))
+                .map(ParentLink::point)
+                .collect(Collectors.toSet());
     }
 
     /** Returns all timelines, the oldest first. */

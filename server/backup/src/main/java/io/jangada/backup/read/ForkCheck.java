@@ -1,6 +1,7 @@
 package io.jangada.backup.read;
 
 import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.StoreUnreachableException;
@@ -24,12 +25,28 @@ record ForkCheck(BackupArchive archive) {
     /** Warns of the first fork in each timeline of this cluster, and in each one that this timeline continues. */
     void warn(ArchiveTimeline timeline, ReplayReport report) throws IOException {
         ArchiveTimeline listed = archive.named(timeline.name().toString());
+        warnOfLostEnds(listed, report);
         for (ArchiveTimeline each : archive.timelines()) {
             boolean related = each.name().cluster() == listed.name().cluster() || archive.includes(listed, each);
             ForkedSegments fork = related ? firstFork(each) : null;
             if (fork != null) {
                 report.warn(fork.describe() + ". A restore omits changes, so check the keys and users that have"
                         + " changed since " + fork.first().from());
+            }
+        }
+    }
+
+    /** If the last segments of a branch are deleted, an old disk image can continue the timeline without an overlap. */
+    private void warnOfLostEnds(ArchiveTimeline timeline, ReplayReport report) {
+        List<ArchivePoint> points = timeline.allSegments().stream()
+                .map(segment -> segment.to().link())
+                .toList();
+        for (ArchivePoint end : archive.recordedEndsOf(timeline)) {
+            // The retention deletes the oldest segments first.
+            if (!points.contains(end.link()) && points.stream().anyMatch(point -> point.index() < end.index())) {
+                report.warn(
+                        "the timeline " + timeline.name() + " has lost the segment that ends at " + end
+                                + ". A restore can omit its changes, so check the keys and users that have changed shortly before");
             }
         }
     }

@@ -249,6 +249,11 @@ final class RestoreChecks implements ReplayReport {
         if (warning.contains("has forked")) {
             require(world.has(Trouble.OLD_IMAGE), "a warning without a fork", warning);
             warnedOfFork = true;
+        } else if (warning.contains("has lost the segment")) {
+            require(
+                    world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT),
+                    "a warning without a loss",
+                    warning);
         }
     }
 }

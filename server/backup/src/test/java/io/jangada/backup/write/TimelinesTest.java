@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.format.ParentLink;
+import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.RestoreGoal;
@@ -118,6 +121,30 @@ final class TimelinesTest extends WithRigs {
         try (BackupArchive archive = image.open()) {
             assertThat(archive.timelineOf(RestoreGoal.LATEST, 0)).isEqualTo(archive.newest());
         }
+    }
+
+    @Test
+    void aRestoreWarnsOfARecordedEndThatAnOldImageHasReplaced() throws IOException {
+        ArchiveRig original = rig();
+        RigMember old = original.leader();
+        original.put("key", "lost");
+        old.awaitArchived();
+        old.kill();
+        ArchiveRig.awaitEndOfWriters();
+        ArchiveObject end = original.timeline().spans().get(0).segments().get(0);
+        Path ends = original.archive.resolve(ParentLink.endsFolder(new TimelineName(0, 1, 1).toString()));
+        Files.createFile(Files.createDirectories(ends).resolve(new ParentLink(end.timeline(), end.to()).name()));
+        original.restore(original.timeline(), RestoreGoal.LATEST);
+        assertThat(original.warnings).isEmpty();
+
+        Files.delete(original.archive.resolve(end.path()));
+        ArchiveRig image = rig();
+        RigMember leader = image.leader();
+        image.put("key", "new");
+        leader.awaitArchived();
+
+        assertThat(image.restore(image.timeline(), RestoreGoal.LATEST)).isEqualTo(image.currentHash());
+        assertThat(image.warnings).singleElement().asString().contains("has lost the segment that ends at " + end.to());
     }
 
     /** The branches differ only in a role, so the image accepts the original's start of the next timeline. */
