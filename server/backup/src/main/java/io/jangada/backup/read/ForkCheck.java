@@ -44,9 +44,9 @@ record ForkCheck(BackupArchive archive) {
         for (ArchivePoint end : archive.recordedEndsOf(timeline)) {
             // The retention deletes the oldest segments first.
             if (!points.contains(end.link()) && points.stream().anyMatch(point -> point.index() < end.index())) {
-                report.warn(
-                        "the timeline " + timeline.name() + " has lost the segment that ends at " + end
-                                + ". A restore can omit its changes, so check the keys and users that have changed shortly before");
+                report.warn("the timeline " + timeline.name() + " has lost the segment that ends at " + end
+                        + ", and possibly earlier ones. A restore can omit their changes,"
+                        + " so check your keys and users");
             }
         }
     }

@@ -99,12 +99,15 @@ final class LostObjects {
                 reportLossBefore(end.parent(), point);
             }
         }
-        // Each timeline has its own records, so that they outlast the deletion of an ancestor.
+        // Each timeline has its own records, so that they outlast the deletion of another one.
         String folder = ParentLink.endsFolder(head.timeline());
         Set<ParentLink> own = new HashSet<>(ParentLink.list(objects, folder));
-        for (ArchiveObject end : ends) {
-            ParentLink link = new ParentLink(end.timeline(), end.to());
-            if (!end.isPoint() && end.to().timeMillis() > sinceMillis && !own.contains(link)) {
+        recordedEnds.removeIf(end -> !end.parent().equals(head.timeline()));
+        ends.stream()
+                .filter(end -> !end.isPoint())
+                .forEach(end -> recordedEnds.add(new ParentLink(end.timeline(), end.to())));
+        for (ParentLink link : recordedEnds) {
+            if (link.point().timeMillis() > sinceMillis && !own.contains(link)) {
                 objects.create(folder + link.name(), ObjectContent.EMPTY);
             }
         }

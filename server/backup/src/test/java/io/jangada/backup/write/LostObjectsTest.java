@@ -69,6 +69,11 @@ final class LostObjectsTest extends WithRigs {
         LostObjects image = archive.leader();
         image.check(other);
         assertThat(image.losses()).isEqualTo(losses);
+
+        archive.member.objects.delete(ParentLink.endsFolder(OWN) + new ParentLink(OLD, end.to()).name());
+        LostObjects afterPrune = archive.leader();
+        afterPrune.check(other);
+        assertThat(afterPrune.losses()).as("losses without the first record").isEqualTo(losses);
     }
 
     @Test
