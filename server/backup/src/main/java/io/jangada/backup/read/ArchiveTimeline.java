@@ -233,12 +233,14 @@ public final class ArchiveTimeline {
         boolean sameCluster = name.cluster() == other.name.cluster();
         if (!recordsParents
                 && !other.recordsParents
+                && other.marks.isEmpty()
+                && parents.stream().noneMatch(link -> link.parent().equals(other.name.toString()))
                 && sameCluster
                 && name.origin() == other.name.origin()
                 && name.createdMillis() > last.timeMillis()
                 && start.index() >= last.index()
                 && start.revision() >= last.revision()) {
-            // Release 0.4.0 has no links.
+            // Release 0.4.0 has no links or idle marks. They show a later release even if the markers are lost.
             return true;
         }
         // A cluster that has outlived its restore has a later time at its end, even if it is idle.

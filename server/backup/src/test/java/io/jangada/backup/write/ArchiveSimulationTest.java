@@ -74,7 +74,19 @@ final class ArchiveSimulationTest {
 
     @ParameterizedTest
     @ValueSource(
-            longs = {5100076, 5100863, 5104659, 5104711, 5104770, 5104861, 7303028, 7304304, 9102651, 1798888864293L})
+            longs = {
+                5100076,
+                5100863,
+                5104659,
+                5104711,
+                5104770,
+                5104861,
+                7303028,
+                7304304,
+                9102651,
+                1798888864293L,
+                1798914496294L
+            })
     void seedsThatHaveFoundFaults(long seed) throws Exception {
         ArchiveSimulation simulation = new ArchiveSimulation(seed, fixture());
         assertThatCode(simulation::run).doesNotThrowAnyException();
