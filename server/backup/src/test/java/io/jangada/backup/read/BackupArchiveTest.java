@@ -14,8 +14,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The choice of a timeline and a moment, which depends only on the names of the objects. */
 final class BackupArchiveTest {
@@ -86,6 +90,32 @@ final class BackupArchiveTest {
         assertThat(plan(RestoreGoal.LATEST, 0).timeline().name()).hasToString(restored);
 
         create(parent, Kind.IDLE, point(10, 200), point(10, 350));
+
+        assertThatThrownBy(() -> plan(RestoreGoal.LATEST, 0)).hasMessageContaining("several histories");
+    }
+
+    /** Returns each non-empty subset of four objects as a bit mask. */
+    static IntStream subsets() {
+        return IntStream.range(1, 1 << 4);
+    }
+
+    @ParameterizedTest
+    @MethodSource("subsets")
+    void aForkIsReportedIfAnyObjectOfAReleaseAfter040Remains(int remaining) throws IOException {
+        String older = timelineOf040(CLUSTER, point(1, 100), point(10, 200));
+        String newer = timelineOf040(CLUSTER, point(50, 400), point(60, 500));
+        assertThat(plan(RestoreGoal.LATEST, 0).timeline().name()).hasToString(newer);
+
+        List<String> objects = List.of(
+                ParentLink.folder(older) + ParentLink.MARKER,
+                ParentLink.folder(newer) + ParentLink.MARKER,
+                ParentLink.folder(newer) + new ParentLink(older, point(1, 100)).name(),
+                new ArchiveObject(older, Kind.IDLE, point(10, 200), point(10, 300), 1, 0).path());
+        for (int i = 0; i < objects.size(); i++) {
+            if ((remaining & (1 << i)) != 0) {
+                create(objects.get(i));
+            }
+        }
 
         assertThatThrownBy(() -> plan(RestoreGoal.LATEST, 0)).hasMessageContaining("several histories");
     }
