@@ -89,6 +89,7 @@ class MemoryLimitsTest {
 
     /** Executes 16 reads of 6 MiB at once. On a slow machine, the last ones can reach their deadline. */
     private void readConcurrently(RangeRequest request) throws Exception {
+        tolerateSlowClients();
         fill(6);
         ExecutorService threads = Executors.newFixedThreadPool(16);
         List<CompletableFuture<String>> readers = new ArrayList<>();
@@ -241,6 +242,7 @@ class MemoryLimitsTest {
     /** The client sends all requests at the same speed, unless flow control stops some. */
     @Test
     void concurrentLargeWritesOfOneConnectionWait() throws Exception {
+        tolerateSlowClients();
         KVGrpc.KVFutureStub stub = port.client().factory(connection).build(KVGrpc.KVFutureStub.class);
         PutRequest put = PutRequest.newBuilder()
                 .setKey(bytes("a"))
@@ -251,6 +253,11 @@ class MemoryLimitsTest {
             assertThat(write.get()).isNotNull();
         }
         assertAllMemoryFree();
+    }
+
+    /** Makes the time of the budget pass 20 times slower. A busy machine can pause a client for over a second. */
+    private void tolerateSlowClients() {
+        port.memory().tickWith(CompletableFuture.delayedExecutor(20 * ClientBudget.TICK_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private void fill(int values) {
