@@ -108,6 +108,8 @@
     <!-- The JVMs that run the test classes of a module side by side. -->
     <jangada.test.forks>1</jangada.test.forks>
     <jangada.test.args></jangada.test.args>
+    <!-- If no test starts or ends for this long, HangWatch prints all threads and fails the build. -->
+    <jangada.test.limit>PT10M</jangada.test.limit>
     <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options"</jangada.test.jit>
     <!-- The type and null checks of the profile `ci`. They take longer than the compilation, so only `release-tests` extends them to tests. -->
     <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(lint/)?generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF -Xep:FutureReturnValueIgnored:OFF</jangada.checks>
@@ -415,6 +417,7 @@
             <systemPropertyVariables>
               <jangada.long>${jangada.long}</jangada.long>
               <jangada.seeds.percent>${jangada.seeds.percent}</jangada.seeds.percent>
+              <jangada.test.limit>${jangada.test.limit}</jangada.test.limit>
               <jangada.password.rounds>5000</jangada.password.rounds>
             </systemPropertyVariables>
             <environmentVariables>
@@ -566,6 +569,7 @@
       </activation>
       <properties>
         <jangada.excluded.tags>long</jangada.excluded.tags>
+        <jangada.test.limit>PT2H</jangada.test.limit>
         <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
@@ -754,10 +758,32 @@
       <id>release-tests</id>
       <properties>
         <jangada.excluded.tags>!release | long</jangada.excluded.tags>
+        <jangada.test.limit>PT2H</jangada.test.limit>
         <!-- Each planted bug loads a copy of the classes. Their code exceeds the 48 MiB of the short runs. -->
         <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options" -XX:ReservedCodeCacheSize=1g</jangada.test.jit>
         <jangada.test.checks>${jangada.checks}</jangada.test.checks>
       </properties>
+    </profile>
+    <profile>
+      <!-- For .ci/released-tests, which supplies the test classes that a release has compiled. -->
+      <id>released-classes</id>
+      <properties>
+        <jangada.excluded.tags>release | long</jangada.excluded.tags>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Long simulations, soaks and repetitions: mvn -Plong verify -->
@@ -765,6 +791,7 @@
       <properties>
         <jangada.excluded.tags></jangada.excluded.tags>
         <jangada.long>true</jangada.long>
+        <jangada.test.limit>P7D</jangada.test.limit>
         <jangada.test.jit></jangada.test.jit>
         <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>

@@ -12,7 +12,7 @@
 
   <artifactId>jangada-test-support</artifactId>
   <name>Jangada test support</name>
-  <description>Free ports and seed counts for the tests of all modules. Not published.</description>
+  <description>Free ports, seed counts and the time limit for the tests of all modules. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -20,4 +20,11 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -321,7 +321,10 @@ public final class Group {
 
     /** Runs the workers and delivers messages until nothing more happens at the current time. */
     public void settle() {
-        for (int quiet = 0; quiet < 3; ) {
+        for (int quiet = 0, steps = 0; quiet < 3; steps++) {
+            if (steps > 1_000_000) {
+                throw new AssertionError("The nodes send messages without end, such as " + network.peek());
+            }
             Message message = network.poll();
             if (message == null) {
                 List.copyOf(nodes.keySet()).stream()

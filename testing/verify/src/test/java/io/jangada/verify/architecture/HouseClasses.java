@@ -19,14 +19,15 @@ final class HouseClasses {
     /** The package of the copies in the jar of the embedded server. */
     private static final String COPIES = "/io/jangada/embedded/shaded/";
 
+    private static final Pattern TEST_SUPPORT = Pattern.compile(".*/io/jangada/(hangs|ports|seeds)/.*");
+
     private HouseClasses() {}
 
     static JavaClasses ofAllModules() {
         return new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.contains(GENERATED) && !location.contains(COPIES))
-                .withImportOption(location ->
-                        !location.contains("/io/jangada/ports/") && !location.contains("/io/jangada/seeds/"))
+                .withImportOption(location -> !location.matches(TEST_SUPPORT))
                 .importPackages("io.jangada");
     }
 
