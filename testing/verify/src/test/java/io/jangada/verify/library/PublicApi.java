@@ -10,6 +10,7 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -30,6 +31,9 @@ final class PublicApi {
     static final String EXTENDABLE = " can be extended";
     /** Stands between such a type and a method without a body, which those classes must have. */
     static final String ABSTRACT = " must implement ";
+
+    /** Stands between a sealed type and all its subtypes, or a record and all its components. Patterns name them. */
+    static final String CLOSED = " consists of ";
 
     private static final String GENERATED_MODULE = "etcd-proto";
     /** An export without {@code to}, that is, to all modules. */
@@ -111,6 +115,22 @@ final class PublicApi {
         }
         if (extendable(type)) {
             add(type, EXTENDABLE);
+        }
+        if (type.isRecord()) {
+            add(
+                    type,
+                    CLOSED
+                            + Stream.of(type.getRecordComponents())
+                                    .map(RecordComponent::getName)
+                                    .toList());
+        } else if (type.isSealed() && !type.isEnum()) {
+            add(
+                    type,
+                    CLOSED
+                            + Stream.of(type.getPermittedSubclasses())
+                                    .map(Class::getSimpleName)
+                                    .sorted()
+                                    .toList());
         }
         members(type.getFields(), type.getDeclaredFields())
                 .forEach(field ->

@@ -25,7 +25,7 @@ final class ReleasedApiTest {
         // .ci/record-release copies this file to RELEASED.
         Files.write(Files.createDirectories(Path.of("target")).resolve("api.txt"), CURRENT);
         assertThat(breaks(Set.copyOf(Files.readAllLines(RELEASED)), CURRENT))
-                .as("changes that break programs of users; keep each old member and add new ones")
+                .as("changes that break programs of users; keep the old form, and add a new method or type")
                 .isEmpty();
     }
 
@@ -77,6 +77,21 @@ final class ReleasedApiTest {
     }
 
     @Test
+    void aNewSubtypeOrComponentBreaksProgramsInThePackagesForNormalUse() {
+        assertThat(breaks(linesAs("io.jangada.api.T", Old.Shape.class), linesAs("io.jangada.api.T", New.Shape.class)))
+                .containsExactly(
+                        "lost: io.jangada.api.T consists of [Dot]", "lost: io.jangada.api.T$Dot consists of [x]");
+        assertThat(breaks(linesAs("io.jangada.core.T", Old.Shape.class), linesAs("io.jangada.core.T", New.Shape.class)))
+                .isEmpty();
+    }
+
+    private static Set<String> linesAs(String name, Class<?> type) {
+        return PublicApi.of(type).stream()
+                .map(line -> line.replace(type.getName(), name))
+                .collect(Collectors.toSet());
+    }
+
+    @Test
     void eachVisibleMemberHasALine() {
         assertThat(PublicApi.of(Sample.class))
                 .map(line -> line.replace(Sample.class.getName(), "Sample"))
@@ -101,9 +116,14 @@ final class ReleasedApiTest {
         return line.replaceFirst("\\.[A-Z].*", "");
     }
 
-    /** Returns the released lines that are gone, and the methods that released types require in addition. */
+    /**
+     * Returns the released lines that are gone, and the methods that released types require in addition. Records and
+     * sealed types can grow only in the low-level packages.
+     */
     private static List<String> breaks(Set<String> released, Set<String> current) {
+        String normalUse = partsOfApiPage()[0];
         Stream<String> lost = released.stream()
+                .filter(line -> !line.contains(PublicApi.CLOSED) || normalUse.contains("`" + packageOf(line) + "`"))
                 .filter(line -> !line.contains(PublicApi.ABSTRACT) && !current.contains(line))
                 .map(line -> "lost: " + line);
         Stream<String> added = current.stream()
@@ -111,6 +131,25 @@ final class ReleasedApiTest {
                 .filter(line -> released.contains(line.split(PublicApi.ABSTRACT, 2)[0] + PublicApi.EXTENDABLE))
                 .map(line -> "new: " + line);
         return Stream.concat(lost, added).sorted().toList();
+    }
+
+    interface Old {
+        sealed interface Shape {
+            record Dot(int x) implements Shape {}
+        }
+    }
+
+    /** Has all members of {@link Old}. */
+    interface New {
+        sealed interface Shape {
+            record Dot(int x, int y) implements Shape {
+                public Dot(int x) {
+                    this(x, 0);
+                }
+            }
+
+            record Line() implements Shape {}
+        }
     }
 
     /** A class with each kind of member. */
