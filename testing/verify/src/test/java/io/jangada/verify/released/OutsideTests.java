@@ -42,10 +42,15 @@ final class OutsideTests {
     private static final String JUNIT = "org.junit.jupiter.";
     private static final String TEST = JUNIT + "(api.(Test|TestFactory|RepeatedTest)|params.ParameterizedTest)";
     private static final String LIFE_CYCLE = JUNIT + "api.(Before|After)(Each|All)";
-    /** These calls examine the classes or the sources of the product, so they reach internals without naming them. */
-    private static final Pattern EXAMINATION = Pattern.compile(
-            "java\\.lang\\.(reflect\\.\\w+\\.setAccessible|Class\\.get(Declared)?(Methods|Fields|RecordComponents))"
-                    + "|(java\\.lang\\.module|com\\.tngtech\\.archunit)\\..*|.*\\.SourceTree\\.files");
+    /** These methods examine the classes or the sources of the product, so they use internals without naming them. */
+    private static final Pattern EXAMINATION = Pattern.compile(String.join(
+            "|",
+            "java.lang.reflect.\\w+.setAccessible",
+            "java.lang.Class.get(Declared)?(Methods|Fields|RecordComponents)",
+            "(java.lang.module|com.tngtech.archunit).*",
+            ".*\\.SourceTree.files",
+            ".*\\.DefectiveCopy.\\w+",
+            ".*\\.GroupNamesTest.eachLogStatement\\w+"));
 
     private final JavaClasses classes;
     private final Set<String> exported;
@@ -107,6 +112,7 @@ final class OutsideTests {
     /** Returns the types that JUnit loads and the code that it calls to run this test. */
     private Uses startOf(JavaClass type, JavaMethod test) {
         Uses start = new Uses();
+        start.name(type, test.getName());
         start.member(test);
         Set<String> sources = test.tryGetAnnotationOfType(JUNIT + "params.provider.MethodSource")
                 .map(source -> source.get("value").orElse(null) instanceof String[] names && names.length > 0
@@ -147,10 +153,7 @@ final class OutsideTests {
         code.getTryCatchBlocks().forEach(block -> block.getCaughtThrowables().forEach(found::type));
         for (JavaAccess<?> access : code.getAccessesFromSelf()) {
             AccessTarget target = access.getTarget();
-            String name = target.getOwner().getName() + "." + target.getName();
-            if (EXAMINATION.matcher(name).matches()) {
-                found.internals.add(name);
-            }
+            found.name(target.getOwner(), target.getName());
             found.type(target.getOwner());
             target.resolveMember().ifPresent(found::member);
         }
@@ -184,6 +187,13 @@ final class OutsideTests {
     private final class Uses {
         final List<String> internals = new ArrayList<>();
         final List<JavaCodeUnit> calls = new ArrayList<>();
+
+        void name(JavaClass owner, String member) {
+            String name = owner.getName() + "." + member;
+            if (EXAMINATION.matcher(name).matches()) {
+                internals.add(name);
+            }
+        }
 
         void signature(JavaCodeUnit code) {
             code.getRawParameterTypes().forEach(this::type);
