@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * <p>{@code .ci/released-tests} runs this file as a script, so it uses no other class of the project.
  */
 final class OutsideTests {
-    private static final String COMMAND_LINE = "io.jangada.cli.Main";
+    private static final String COMMAND_LINE = "io.jangada.cli.Main.run";
     private static final String JUNIT = "org.junit.jupiter.";
     private static final String TEST = JUNIT + "(api.(Test|TestFactory|RepeatedTest)|params.ParameterizedTest)";
     private static final String LIFE_CYCLE = JUNIT + "api.(Before|After)(Each|All)";
@@ -112,7 +112,7 @@ final class OutsideTests {
     /** Returns the types that JUnit loads and the code that it calls to run this test. */
     private Uses startOf(JavaClass type, JavaMethod test) {
         Uses start = new Uses();
-        start.name(type, test.getName());
+        start.name(type.getName() + "." + test.getName());
         start.member(test);
         Set<String> sources = test.tryGetAnnotationOfType(JUNIT + "params.provider.MethodSource")
                 .map(source -> source.get("value").orElse(null) instanceof String[] names && names.length > 0
@@ -153,9 +153,12 @@ final class OutsideTests {
         code.getTryCatchBlocks().forEach(block -> block.getCaughtThrowables().forEach(found::type));
         for (JavaAccess<?> access : code.getAccessesFromSelf()) {
             AccessTarget target = access.getTarget();
-            found.name(target.getOwner(), target.getName());
-            found.type(target.getOwner());
-            target.resolveMember().ifPresent(found::member);
+            String name = target.getOwner().getName() + "." + target.getName();
+            if (!name.equals(COMMAND_LINE)) {
+                found.name(name);
+                found.type(target.getOwner());
+                target.resolveMember().ifPresent(found::member);
+            }
         }
         JavaClass owner = code.getOwner();
         if (code instanceof JavaConstructor && hasParent(owner)) {
@@ -188,8 +191,7 @@ final class OutsideTests {
         final List<String> internals = new ArrayList<>();
         final List<JavaCodeUnit> calls = new ArrayList<>();
 
-        void name(JavaClass owner, String member) {
-            String name = owner.getName() + "." + member;
+        void name(String name) {
             if (EXAMINATION.matcher(name).matches()) {
                 internals.add(name);
             }
@@ -204,7 +206,8 @@ final class OutsideTests {
             JavaClass type = typeOrArray.getBaseComponentType();
             if (userCode.test(type)) {
                 type.getStaticInitializer().ifPresent(calls::add);
-            } else if (isProduct(type) && !(visible(type) && exported.contains(type.getPackageName()))) {
+            } else if (classes.contain(type.getName())
+                    && !(visible(type) && exported.contains(type.getPackageName()))) {
                 internals.add(type.getName());
             }
         }
@@ -216,13 +219,9 @@ final class OutsideTests {
                 if (member instanceof JavaCodeUnit code) {
                     calls.add(code);
                 }
-            } else if (isProduct(owner) && !visible(member)) {
+            } else if (classes.contain(owner.getName()) && !visible(member)) {
                 internals.add(owner.getName() + "." + member.getName());
             }
-        }
-
-        private boolean isProduct(JavaClass type) {
-            return classes.contain(type.getName()) && !type.getName().equals(COMMAND_LINE);
         }
     }
 }
