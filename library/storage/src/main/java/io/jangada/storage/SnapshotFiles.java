@@ -13,6 +13,7 @@ import io.jangada.storage.disk.Disk;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.format.FolderKind;
+import io.jangada.storage.log.LogFolder;
 import io.jangada.storage.log.SpaceMonitor;
 import io.jangada.storage.snapshot.ContentReader;
 import io.jangada.storage.snapshot.HeldParts;
@@ -191,13 +192,11 @@ public final class SnapshotFiles implements SnapshotStore {
             }
             SnapshotMeta expected = new SnapshotMeta(index, term, membership, 0, 0);
             try {
-                if (disk.list().contains(FileNames.SNAPSHOT_STAGED)) {
-                    disk.delete(FileNames.SNAPSHOT_STAGED);
-                }
+                LogFolder.deleteIfPresent(disk, disk.list(), List.of(FileNames.SNAPSHOT_STAGED));
                 List<StateFile> files = state.files();
                 return (files.isEmpty() ? takeStream(expected, state) : takeFiles(expected, files)).meta();
             } catch (Throwable e) {
-                discard(FileNames.SNAPSHOT_STAGED, e);
+                discard(List.of(FileNames.SNAPSHOT_STAGED), e);
                 throw e;
             }
         }
@@ -226,7 +225,7 @@ public final class SnapshotFiles implements SnapshotStore {
             // The next attempt assigns other identities, so these files would accumulate. They must remain if the
             // snapshot may have its final name.
             if (stored == null) {
-                identities.fileNames().forEach(name -> discard(name, e));
+                discard(identities.fileNames(), e);
             }
             throw e;
         } finally {
@@ -270,7 +269,7 @@ public final class SnapshotFiles implements SnapshotStore {
         try {
             disk.sync();
         } catch (IOException e) {
-            discard(snapshot.name(), e);
+            discard(List.of(snapshot.name()), e);
             throw e;
         }
         catalog.add(snapshot);
@@ -303,13 +302,11 @@ public final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    private void discard(String name, Throwable because) {
+    private void discard(List<String> names, Throwable because) {
         try {
-            if (disk.list().contains(name)) {
-                disk.delete(name);
-            }
+            LogFolder.deleteIfPresent(disk, disk.list(), names);
         } catch (IOException e) {
-            because.addSuppressed(e); // the next start deletes the file
+            because.addSuppressed(e); // the next start deletes the files
         }
     }
 
@@ -417,12 +414,7 @@ public final class SnapshotFiles implements SnapshotStore {
         if (abandoned != null) {
             abandoned.close();
         }
-        List<String> left = disk.list();
-        for (String name : List.of(FileNames.SNAPSHOT_INCOMING, FileNames.PART_INCOMING)) {
-            if (left.contains(name)) {
-                disk.delete(name);
-            }
-        }
+        LogFolder.deleteIfPresent(disk, disk.list(), List.of(FileNames.SNAPSHOT_INCOMING, FileNames.PART_INCOMING));
     }
 
     private void abandonAfter(Throwable failure) {

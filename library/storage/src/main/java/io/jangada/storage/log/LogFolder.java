@@ -21,7 +21,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -179,8 +181,9 @@ public final class LogFolder {
 
     /** Deletes those of the named files that are in the listing {@code present}. */
     public static void deleteIfPresent(Disk disk, List<String> present, List<String> names) throws IOException {
+        Set<String> existing = new HashSet<>(present);
         for (String name : names) {
-            if (present.contains(name)) {
+            if (existing.contains(name)) {
                 disk.delete(name);
             }
         }

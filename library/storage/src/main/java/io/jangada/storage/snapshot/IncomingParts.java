@@ -5,6 +5,8 @@ import io.jangada.storage.file.FileNames;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,9 @@ final class IncomingParts implements Closeable {
     private final Disk disk;
     private final PartStore store;
     private final Manifest manifest;
+    private final ByteBuffer chunk;
+    /** The files in the folder. A listing for each file would need quadratic time. */
+    private final Set<String> names = new HashSet<>();
     /** The position in the manifest of the file that is arriving, or the number of files at the end. */
     private int next;
 
@@ -25,8 +30,10 @@ final class IncomingParts implements Closeable {
         this.disk = disk;
         this.store = store;
         this.manifest = manifest;
+        this.chunk = disk.allocate(manifest.parts().get(0).chunkBytes());
         store.hold(manifest);
         try {
+            names.addAll(disk.list());
             skipPresent();
         } catch (IOException | RuntimeException | Error e) {
             store.release(manifest);
@@ -73,19 +80,19 @@ final class IncomingParts implements Closeable {
             complete.finish();
         }
         store.adopt(FileNames.PART_INCOMING, manifest.parts().get(next));
-        next++;
+        names.add(manifest.parts().get(next++).fileName());
     }
 
     /** Moves to the next file that does not exist yet. */
     private void skipPresent() throws IOException {
         while (next < manifest.parts().size() && arriving == null) {
             SnapshotPart part = manifest.parts().get(next);
-            if (store.isIntact(part)) {
+            if (names.contains(part.fileName()) && store.isIntact(part)) {
                 skippedBytes += part.sizeBytes();
                 next++;
                 continue;
             }
-            PartWriter writer = new PartWriter(disk, FileNames.PART_INCOMING, part);
+            PartWriter writer = new PartWriter(disk, names.remove(FileNames.PART_INCOMING), part, chunk);
             arriving = writer;
             if (writer.isComplete()) {
                 finish(writer); // an empty file, or one that had arrived completely before a restart

@@ -6,6 +6,7 @@ import io.jangada.storage.CorruptSnapshotException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.FileNames;
+import io.jangada.storage.log.LogFolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -52,14 +53,17 @@ public final class PartStore {
         Map<String, Set<SnapshotPart>> earlier = holdEarlier();
         List<SnapshotPart> parts = new ArrayList<>();
         try {
+            List<String> listed = disk.list();
+            LogFolder.deleteIfPresent(disk, listed, List.of(FileNames.PART_STAGED));
+            Set<String> present = new HashSet<>(listed);
             for (StateFile file : files) {
                 requireUndamaged(file);
-                SnapshotPart known = reuse(file, earlier.getOrDefault(file.name(), Set.of()), chunkBytes);
+                SnapshotPart known = reuse(file, earlier.getOrDefault(file.name(), Set.of()), present, chunkBytes);
                 SnapshotPart part = known == null ? stage(file, identities, chunkBytes) : known;
                 hold(part);
                 parts.add(part);
                 if (known == null) {
-                    adopt(FileNames.PART_STAGED, part);
+                    adoptStaged(file, part);
                     newBytes.accept(part.sizeBytes());
                 }
             }
@@ -83,9 +87,11 @@ public final class PartStore {
      * Returns the earlier file that has the content of this one, or null. Only a hard link or equal bytes prove that:
      * different files can have the same name, size and checksums.
      */
-    private @Nullable SnapshotPart reuse(StateFile file, Set<SnapshotPart> earlier, int chunkBytes) throws IOException {
+    private @Nullable SnapshotPart reuse(StateFile file, Set<SnapshotPart> earlier, Set<String> present, int chunkBytes)
+            throws IOException {
         long size = file.sizeBytes();
         List<SnapshotPart> candidates = earlier.stream()
+                .filter(part -> present.contains(part.fileName()))
                 .filter(part -> part.sizeBytes() == size && part.chunkBytes() == chunkBytes)
                 .filter(part -> !file.needsDigest() || PartIdentities.isDigest(part.identity()))
                 .toList();
@@ -103,7 +109,7 @@ public final class PartStore {
                     try (DiskFile linked = disk.open(FileNames.PART_STAGED)) {
                         linked.force(true);
                     }
-                    replaceCopy(part);
+                    replaceCopy(file, part);
                 }
                 return part;
             }
@@ -111,9 +117,9 @@ public final class PartStore {
         return null;
     }
 
-    private void replaceCopy(SnapshotPart part) throws IOException {
+    private void replaceCopy(StateFile file, SnapshotPart part) throws IOException {
         try {
-            adopt(FileNames.PART_STAGED, part);
+            adoptStaged(file, part);
         } catch (IOException e) {
             // Windows cannot replace a file that is being read. The copy has the same bytes, so it can stay.
             if (!(e.getCause() instanceof AccessDeniedException)) {
@@ -123,11 +129,8 @@ public final class PartStore {
         }
     }
 
-    /** Returns whether the stored file exists, is intact and has the same bytes as the file of the state. */
+    /** Returns whether the stored file is intact and has the same bytes as the file of the state. */
     private boolean hasContentOf(SnapshotPart part, StateFile file) throws IOException {
-        if (!disk.list().contains(part.fileName())) {
-            return false;
-        }
         try (PartReader reader = new PartReader(disk, part);
                 InputStream in = file.open()) {
             for (int chunk = 0; chunk < part.chunks(); chunk++) {
@@ -177,9 +180,8 @@ public final class PartStore {
         return hasher.finish(file.name());
     }
 
-    /** Frees the temporary name, and returns whether the file could be linked to it. */
+    /** Returns whether the file could be linked to the temporary name. */
     private boolean stageLink(StateFile file) throws IOException {
-        deleteIfPresent(FileNames.PART_STAGED);
         Path path = file.path().orElse(null);
         return path != null && disk.link(path, FileNames.PART_STAGED);
     }
@@ -205,25 +207,23 @@ public final class PartStore {
         }
     }
 
-    private void deleteIfPresent(String name) throws IOException {
-        if (disk.list().contains(name)) {
-            disk.delete(name);
+    private void adoptStaged(StateFile file, SnapshotPart part) throws IOException {
+        adopt(FileNames.PART_STAGED, part);
+        // A rename has no effect if both names are hard links to the same file.
+        Path path = file.path().orElse(null);
+        if (path != null && disk.isLink(path, FileNames.PART_STAGED)) {
+            disk.delete(FileNames.PART_STAGED);
         }
     }
 
     /** Gives a complete and durable file its final name. */
     void adopt(String staged, SnapshotPart part) throws IOException {
         disk.rename(staged, part.fileName());
-        // A rename has no effect if both names are hard links to the same file.
-        deleteIfPresent(staged);
         clearDamage(part);
     }
 
-    /** Reads the whole file, and returns whether it exists and is intact. */
+    /** Reads the whole of an existing file, and returns whether it is intact. */
     boolean isIntact(SnapshotPart part) throws IOException {
-        if (!disk.list().contains(part.fileName())) {
-            return false;
-        }
         try (PartReader reader = new PartReader(disk, part)) {
             reader.verify();
             return true;

@@ -2,6 +2,7 @@ package io.jangada.storage.snapshot;
 
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.file.FileNames;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,11 +28,10 @@ final class PartWriter implements Closeable {
      * <p>Writes these chunks again. After a failed sync, the operating system can keep unwritten data in memory and
      * treat it as written.
      */
-    PartWriter(Disk disk, String name, SnapshotPart part) throws IOException {
-        boolean exists = disk.list().contains(name);
+    PartWriter(Disk disk, boolean exists, SnapshotPart part, ByteBuffer chunk) throws IOException {
         this.part = part;
-        this.chunk = disk.allocate(part.chunkBytes());
-        this.file = exists ? disk.open(name) : disk.create(name);
+        this.chunk = chunk.clear();
+        this.file = exists ? disk.open(FileNames.PART_INCOMING) : disk.create(FileNames.PART_INCOMING);
         if (exists) {
             try {
                 rewriteIntactChunks();

@@ -10,7 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,7 +95,7 @@ public record StoredSnapshot(
     }
 
     private void verifyParts(Disk disk, Manifest parts) throws IOException {
-        List<String> present = disk.list();
+        Set<String> present = new HashSet<>(disk.list());
         for (SnapshotPart part : parts.parts()) {
             if (!present.contains(part.fileName())) {
                 throw new CorruptSnapshotException(
