@@ -60,10 +60,15 @@ public final class GuardedState implements StateSnapshot {
         requireNotAbandoned();
         List<GuardedFile> files = listed == null ? list() : listed;
         listed = files;
-        if (files.stream().anyMatch(GuardedFile::mayBeLive) && !permitsCopy.getAsBoolean()) {
+        if (copiesOwnFiles() && !permitsCopy.getAsBoolean()) {
             throw new IOException("the node checks the files, and then passes this state again");
         }
         return List.copyOf(files);
+    }
+
+    /** Returns whether the store has asked for files of the state machine that it may not link. */
+    boolean copiesOwnFiles() {
+        return listed != null && listed.stream().anyMatch(GuardedFile::mayBeLive);
     }
 
     private List<GuardedFile> list() {

@@ -55,6 +55,7 @@ public final class SnapshotWorker extends SignalledWorker {
 
     private volatile @Nullable Thread thread;
     private volatile boolean abandoned;
+    private volatile boolean copiesReported;
     private volatile Runnable finished = () -> {};
     private volatile Consumer<Job> repeat = discarded -> {};
     private volatile LiveFileCheck check = new LiveFileCheck(batches);
@@ -149,7 +150,11 @@ public final class SnapshotWorker extends SignalledWorker {
             reported = taken;
             current.state().close();
             LOG.info(inGroup("took a snapshot at index {} of {} bytes"), taken.index(), taken.sizeBytes());
-
+            if (!copiesReported && current.state() instanceof GuardedState state && state.copiesOwnFiles()) {
+                copiesReported = true;
+                LOG.info(inGroup("snapshots copy the files of the state machine, which takes time and disk space."
+                        + " If it never writes to these files, return true from sharesSnapshotFiles() for hard links"));
+            }
             long nanos = System.nanoTime() - startNanos;
             observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
             meters.each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));
