@@ -11,6 +11,7 @@ module io.jangada.core {
             io.jangada.api,
             io.jangada.backup,
             io.jangada.node,
+            io.jangada.server,
             io.jangada.storage,
             io.jangada.transport;
     exports io.jangada.core.message;

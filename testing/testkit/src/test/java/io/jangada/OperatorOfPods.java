@@ -3,7 +3,11 @@ package io.jangada;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.OperatedHistory.Release;
+import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.membership.Succession;
+import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.ForcedMembership;
@@ -353,10 +357,16 @@ final class OperatorOfPods {
         lost.stream().filter(pod -> !continues).forEach(OperatedMachine::kill);
         group.pass(1_500);
         continueAlone(survivor, kept);
-        if (continues) {
-            raiseTerm(lost);
-        }
+        boolean overtaken = continues && raiseTerm(lost);
         group.requireService(kept);
+        long token = survivor.status().raft().term();
+        world.require(
+                overtaken
+                        || lost.stream()
+                                .filter(OperatedMachine::runs)
+                                .allMatch(pod -> pod.status().raft().term() < token),
+                "TermsRise",
+                "the recovered group repeats term " + token + " of the lost one");
         world.acknowledged = survivor.state.latest;
         world.mayFork = continues;
         world.partition(false);
@@ -382,14 +392,27 @@ final class OperatorOfPods {
         }
     }
 
-    /** Either group can have the higher term when the partition ends. */
-    private void raiseTerm(List<OperatedMachine> lost) {
-        for (int left = random.pick(List.of(0, 5, 5)); left > 0; left--) {
+    /** Either group can have the higher term when the partition ends. Returns true if that is the lost one. */
+    private boolean raiseTerm(List<OperatedMachine> lost) {
+        int transfers = random.pick(List.of(0, 4, 5));
+        boolean overtakes = transfers == 5 && lost.size() > 1;
+        if (overtakes) {
+            // Stands for more elections than a recovery skips.
+            RaftStatus from = lost.get(0).status().raft();
+            NodeId to = lost.get(1).status().raft().self();
+            requireNonNull(lost.get(0).transport)
+                    .send(
+                            GroupId.FIRST,
+                            new VoteResponse(from.self(), to, from.term() + 2 * Succession.SKIPPED_TERMS, false));
+            group.pass(1_500);
+        }
+        for (int left = transfers; left > 0; left--) {
             NodeId next = lost.get(left % lost.size()).status().raft().self();
             lost.stream().filter(pod -> pod.status().raft().leads()).forEach(pod -> requireNonNull(pod.node)
                     .transferLeadership(next, Duration.ofSeconds(1)));
             group.pass(300);
         }
+        return overtakes;
     }
 
     private void continueAlone(OperatedMachine survivor, List<OperatedMachine> kept) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 public interface Leadership<R extends @Nullable Object> {
-    /** Returns the term. Each later leadership in this group has a higher one. */
+    /** Returns the term. Each later leadership in this group has a higher one, also after a recovery. */
     long term();
 
     /** Returns false as soon as this node knows that the leadership has ended, or the job is removed. */

@@ -40,6 +40,16 @@ class RecoverCommandTest {
         assertThat(terminal.out.toString()).containsPattern("last term +" + survivor.lastTerm() + "\\R");
     }
 
+    @Test
+    void aRaisedRevisionAlsoSkipsTheTermsOfTheLostMembers() throws Exception {
+        long known = ForcedMembership.describe(data.resolve("raft")).nextTerm();
+
+        terminal.succeeds(
+                "recover", "--data-dir=" + data, "--member=n1", "--yes", "--bump-revision=1000", "--mark-compacted");
+
+        assertThat(ForcedMembership.describe(data.resolve("raft")).nextTerm()).isGreaterThan(known + 1_000_000);
+    }
+
     /** An earlier attempt can have used the same amount. */
     @Test
     void watchesAreAlsoCheckedAfterARaisedRevision(@TempDir Path restored) {

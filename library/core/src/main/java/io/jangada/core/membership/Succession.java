@@ -8,6 +8,12 @@ import java.util.List;
  * in a format that all releases read. Two random identities are this close with a probability of 1 in a billion.
  */
 public final class Succession {
+    /**
+     * The terms that a group skips after a recovery or a start from a backup. The lost members can have held further
+     * elections, and their leaders have used the terms as fencing tokens.
+     */
+    public static final long SKIPPED_TERMS = 1_000_000;
+
     private static final long STEP = 1L << 28;
     private static final int GENERATIONS = 32;
 

@@ -6,6 +6,7 @@ import io.jangada.core.election.ElectionTimer;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.WriteStream;
 import io.jangada.core.membership.MembershipLog;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.RepairResponse;
@@ -161,6 +162,21 @@ final class Context {
 
     HardState hardState() {
         return hardState;
+    }
+
+    /** Returns the term of the next election. The first one after a recovery or a start from a backup skips terms. */
+    long electionTerm() {
+        MembershipAt latest = memberships.latest();
+        long identity = latest.membership().identity();
+        boolean recovered = latest.index() == log.lastIndex()
+                && Succession.follows(identity, memberships.previous().identity());
+        // Only a backup gives an identity to a membership without an entry.
+        boolean restored = latest.index() == 0
+                && identity != 0
+                && log.lastIndex() > 0
+                && log.lastIndex() == log.snapshotIndex()
+                && hardState.equals(new HardState(log.lastTerm(), NodeId.NONE));
+        return Math.max(term() + 1, recovered || restored ? log.lastTerm() + Succession.SKIPPED_TERMS : 0);
     }
 
     /** Moves to a higher term, in which this node has not voted. */

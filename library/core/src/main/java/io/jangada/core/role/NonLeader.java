@@ -1,6 +1,7 @@
 package io.jangada.core.role;
 
 import io.jangada.core.election.VoteRules;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ForwardRequest;
@@ -88,7 +89,8 @@ abstract sealed class NonLeader extends ActiveRole permits Follower, AbstractCan
     @Override
     public final void onBootstrap(Event.Bootstrap event) {
         SnapshotMeta state = event.state();
-        transitions.toFollowerInTerm(Math.max(context.term(), state == null ? 0 : state.term()) + 1, NodeId.NONE);
+        long lostTerm = state == null ? 0 : state.term() + Succession.SKIPPED_TERMS;
+        transitions.toFollowerInTerm(Math.max(context.term(), lostTerm) + 1, NodeId.NONE);
         if (state == null) {
             context.append(Entry.membership(context.log.lastIndex() + 1, context.term(), event.members()));
         } else {

@@ -77,7 +77,7 @@ final class Transitions {
     /** @param onRequest whether the leader transfers its leadership. Then no pre-vote is necessary (thesis §3.10) */
     void toCandidate(boolean onRequest) {
         role.leave();
-        context.adoptTerm(context.term() + 1);
+        context.adoptTerm(context.electionTerm());
         context.vote(context.self());
         become(new Candidate(context, this, onRequest));
     }

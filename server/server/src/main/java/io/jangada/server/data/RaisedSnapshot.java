@@ -3,9 +3,12 @@ package io.jangada.server.data;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
+import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.kv.BackupState;
@@ -48,7 +51,9 @@ final class RaisedSnapshot {
                 BackupWriter.Content raised = bump.applyTo(state::writeTo);
                 snapshots.take(base.index(), base.term(), requireNonNull(forced.membership()), raised);
             }
-            log.write(new WriteBatch(1, forced.hardState(), base, WriteBatch.KEEP_ALL, List.of()));
+            // After this snapshot, the log does not show the recovery, for which an election would skip terms.
+            HardState term = new HardState(forced.lastTerm() + Succession.SKIPPED_TERMS, NodeId.NONE);
+            log.write(new WriteBatch(1, term, base, WriteBatch.KEEP_ALL, List.of()));
             log.sync();
             return store.revision() + bump.amount();
         }
