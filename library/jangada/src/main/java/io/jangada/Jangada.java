@@ -250,6 +250,8 @@ public final class Jangada<R extends @Nullable Object> {
      * Makes a new group start with the state of a backup. All first members must use the same backup, and name the same
      * members. Later starts need no backup. They accept the same one, and fail with any other.
      *
+     * <p>The group continues after the index of the backup, and skips a million terms.
+     *
      * @param backup the output of {@link RaftNode#exportSnapshot} or {@link io.jangada.storage.PortableSnapshot#write}
      */
     public Jangada<R> initialState(Path backup) {

@@ -248,7 +248,10 @@ public final class GroupAdmin {
         create(group, hosts, backup, BackupFiles.sizeOfIntact(backup));
     }
 
-    /** Creates a group with a state that the program has exported. A repetition must write the same bytes. */
+    /**
+     * Creates a group with a state that the program has exported, after index 1. A repetition must write the same
+     * bytes. For a later index, pass a file from {@link PortableSnapshot}.
+     */
     public void create(GroupId group, Collection<NodeId> hosts, StateSnapshot state) {
         try {
             Path file = Files.createTempFile("jangada-state", null);

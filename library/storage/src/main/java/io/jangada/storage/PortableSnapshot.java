@@ -13,6 +13,7 @@ import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
+import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
@@ -53,6 +54,7 @@ public final class PortableSnapshot {
     private static final int CHECKSUM_BYTES = 4;
     private static final int MAX_HEADER_BYTES = 1 << 20;
     private static final int PIECE_BYTES = 256 << 10;
+    private static final long MAX_POSITION = 1L << 60;
     private static final MembershipAt NO_MEMBERS = new MembershipAt(0, Membership.NONE);
 
     private final SnapshotMeta meta;
@@ -95,14 +97,22 @@ public final class PortableSnapshot {
     }
 
     /**
-     * Writes a state as an exported snapshot, from which a new group can start. Equal states give equal files.
+     * Writes a state as an exported snapshot, from which a new group can start after index 1. Equal states give equal
+     * files.
      *
      * @param state its {@link StateSnapshot#writeTo} provides the bytes that a state machine restores. It is not closed
      * @param file is created or replaced
      */
     public static void write(StateSnapshot state, Path file) throws IOException {
+        write(state, new LogPosition(1, 1), file);
+    }
 
-        byte[] placeholder = header(new SnapshotMeta(1, 1, NO_MEMBERS, 0, 0), 0);
+    /**
+     * Writes a state as {@link #write(StateSnapshot, Path)} does, for a group whose indexes and terms are higher than
+     * those of this position. Pass the position at which another group had the state.
+     */
+    public static void write(StateSnapshot state, LogPosition after, Path file) throws IOException {
+        byte[] placeholder = header(after, 0, 0, 0);
         try (OutputStream out = new BufferedOutputStream(PrivateFiles.replace(file))) {
             out.write(placeholder);
             state.writeTo(out);
@@ -115,9 +125,15 @@ public final class PortableSnapshot {
                 fingerprint.update(piece.flip());
             }
             long sizeBytes = channel.size() - placeholder.length;
-            Channels.newOutputStream(channel.position(0))
-                    .write(header(new SnapshotMeta(1, 1, NO_MEMBERS, sizeBytes, fingerprint.value()), 0));
+            Channels.newOutputStream(channel.position(0)).write(header(after, sizeBytes, fingerprint.value(), 0));
         }
+    }
+
+    private static byte[] header(LogPosition at, long sizeBytes, long fingerprint, int manifestBytes) {
+        if (Math.min(at.index(), at.term()) < 1 || Math.max(at.index(), at.term()) > MAX_POSITION) {
+            throw new IllegalArgumentException("Cannot start a group after " + at + ". Use numbers from 1 to 2^60");
+        }
+        return header(new SnapshotMeta(at.index(), at.term(), NO_MEMBERS, sizeBytes, fingerprint, manifestBytes), 0);
     }
 
     private static byte[] header(SnapshotMeta snapshot, int groupField) {
@@ -193,7 +209,23 @@ public final class PortableSnapshot {
 
     /** Returns a backup as {@link #asBackup(InputStream)} does, which logs a warning if it names another group. */
     public static Backup asBackup(InputStream exported, GroupId target) {
+        return asBackup(exported, target, Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns a backup as {@link #asBackup(InputStream, GroupId)} does, which also logs a warning if it was taken after
+     * the last index of the target.
+     */
+    public static Backup asBackup(InputStream exported, GroupId target, long lastIndex) {
         return asBackup(exported, header -> {
+            if (header.meta.index() > lastIndex) {
+                LOG.warn(
+                        "group {} restores a backup of index {}, but continues after its own index {}. If the state"
+                                + " uses indexes as ids, they repeat: start a new group with initialState instead",
+                        target,
+                        header.meta.index(),
+                        lastIndex);
+            }
             if (header.namesOtherGroup(target)) {
                 LOG.warn(
                         "group {} restores the backup of another group. If that is a mistake, restore its own", target);
@@ -262,29 +294,42 @@ public final class PortableSnapshot {
     }
 
     /**
-     * Writes a verified copy with further content, from which a new group can start. Can be called once.
+     * Writes a verified copy with further content, from which a new group can start. It has the index and the term of
+     * this snapshot. Can be called once.
      *
      * @param first becomes the start of the stream, or a further file if the snapshot consists of files
      * @param file must not exist
      */
     public void writeWith(StateFile first, Path file) throws IOException {
+        copy(requireNonNull(first, "first"), new LogPosition(meta.index(), meta.term()), file);
+    }
+
+    /**
+     * Writes a verified copy for a new group whose indexes and terms are higher than those of this snapshot and of the
+     * position. Such a group repeats none that a lost group has used after the backup. Can be called once.
+     *
+     * @param file must not exist
+     */
+    public void writeAfter(LogPosition used, Path file) throws IOException {
+        copy(null, new LogPosition(Math.max(meta.index(), used.index()), Math.max(meta.term(), used.term())), file);
+    }
+
+    private void copy(@Nullable StateFile first, LogPosition at, Path file) throws IOException {
         consume();
         Files.createFile(file, PrivateFiles.fileAttributes(file));
         ExportedContent source = new ExportedContent(meta, content);
-        try (InputStream in = first.open()) {
+        try (InputStream in = first == null ? InputStream.nullInputStream() : first.open()) {
             byte[] added = in.readAllBytes();
             StateSnapshot both = source.after(added);
             if (!meta.inFiles()) {
-                write(both, file);
+                write(both, at, file);
                 return;
             }
-            Manifest manifest = source.manifest().after(first.name(), added);
+            Manifest manifest =
+                    first == null ? source.manifest() : source.manifest().after(first.name(), added);
             byte[] list = manifest.encoded();
             try (OutputStream out = PrivateFiles.replace(file)) {
-                out.write(header(
-                        new SnapshotMeta(
-                                1, 1, NO_MEMBERS, manifest.contentBytes(), SnapshotFingerprint.of(list), list.length),
-                        0));
+                out.write(header(at, manifest.contentBytes(), SnapshotFingerprint.of(list), list.length));
                 out.write(list);
                 both.writeTo(out);
             }
