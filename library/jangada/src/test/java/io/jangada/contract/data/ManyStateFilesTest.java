@@ -95,7 +95,8 @@ class ManyStateFilesTest {
         buffers.set(0);
         Map<String, Long> many = workFor(400);
         SoftAssertions.assertSoftly(all -> {
-            many.forEach((step, work) -> all.assertThat(work).as(step).isLessThanOrEqualTo(5 * few.get(step)));
+            many.forEach(
+                    (step, work) -> all.assertThat(work).as(step).isLessThanOrEqualTo(5 * few.getOrDefault(step, 0L)));
             all.assertThat(buffers.get()).as("buffers outside the heap").isLessThan(100);
         });
     }

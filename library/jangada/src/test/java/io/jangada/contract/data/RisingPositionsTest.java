@@ -1,6 +1,7 @@
 package io.jangada.contract.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -187,7 +188,8 @@ class RisingPositionsTest {
         NodeFolder survivor = NodeFolder.at(folder.resolve("n1"));
         ForcedMembership.Survivor log = survivor.describe();
         if (withOwnMembership) {
-            Membership alone = ForcedMembership.only(log.membership().membership(), List.of(ONE));
+            Membership alone =
+                    ForcedMembership.only(requireNonNull(log.membership()).membership(), List.of(ONE));
             ForcedMembership.append(folder.resolve("n1"), alone, log.nextTerm());
         } else {
             survivor.keepOnly(List.of(ONE));
