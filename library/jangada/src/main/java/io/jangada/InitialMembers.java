@@ -2,6 +2,7 @@ package io.jangada;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import io.jangada.api.internal.Addresses;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.MemberInfo;
@@ -168,7 +169,11 @@ final class InitialMembers {
         settings.members().forEach((node, configured) -> {
             String known = membership.infoOf(node).address();
             InetSocketAddress address = known.equals(configured.address()) ? null : site.read(configured.address());
-            if (!known.isEmpty() && address != null && !address.equals(site.read(known))) {
+            InetSocketAddress stored = address == null ? null : site.read(known);
+            if (!known.isEmpty()
+                    && address != null
+                    && (stored == null
+                            || !Addresses.same(PeerSettings.normalized(address), PeerSettings.normalized(stored)))) {
                 others.put(node, configured.address());
             }
         });

@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.Addresses;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
@@ -83,7 +84,7 @@ public final class LocalNetwork {
         public CompletableFuture<byte[]> ask(GroupId group, String address, byte[] question) {
             for (Connection other : connections.values()) {
                 MessageReceiver receiver = other.receivers.get(group);
-                if (receiver != null && other.ownAddress.equals(address)) {
+                if (receiver != null && Addresses.same(other.ownAddress, address)) {
                     // A node that is closed meanwhile does not answer.
                     return receiver.answer(question).orTimeout(3, TimeUnit.SECONDS);
                 }

@@ -7,6 +7,7 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.AddressReader;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
 import java.net.InetSocketAddress;
 import java.util.Set;
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param configured the nodes whose addresses this program has configured, so a change need not name them
  */
 record MemberAddresses(AddressReader reader, Set<NodeId> configured) {
-    private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
-
     /**
      * Checks all steps of a change.
      *
@@ -58,7 +57,7 @@ record MemberAddresses(AddressReader reader, Set<NodeId> configured) {
         if (address == null || (address.getPort() == 0 && SocketPath.of(address) == null)) {
             throw unusable(step, "the address has no host and port", null);
         }
-        if (WILDCARDS.contains(address.getHostString())) {
+        if (AddressText.isWildcard(address.getHostString())) {
             throw unusable(step, "a node can listen on this address, but no other machine can connect to it", null);
         }
     }

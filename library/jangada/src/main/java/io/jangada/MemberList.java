@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.Addresses;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * MemberList.of(List.of("10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000")).removing(List.of("10.0.0.4:7000"))
  * }</pre>
  *
- * <p>Each address has the form {@code host:port}; the order does not matter. Immutable.
+ * <p>Each address has the form {@code host:port}, with an IPv6 address in brackets. The order, the case of a name and
+ * the spelling of an IP address do not matter. Immutable.
  */
 public final class MemberList {
     private static final int MAX_ADDRESSES = 32;
@@ -80,23 +82,25 @@ public final class MemberList {
 
     /** Returns the addresses of the members, sorted. */
     public List<String> addresses() {
-        return List.copyOf(listed);
+        return listed.stream().sorted().toList();
     }
 
     /**
-     * Returns the address of this instance, if it is listed or removed. Without {@link #self}, blocks while a name that
-     * does not resolve could be that of this machine.
+     * Returns the address of this instance as the list spells it, if it is listed or removed. Without {@link #self},
+     * blocks while a name that does not resolve could be that of this machine.
      *
      * @throws IOException if the thread is interrupted, if several addresses belong to this machine, or if its name
      *     leads to several instances
      */
     public Optional<String> findSelf() throws IOException {
         List<String> all = Stream.concat(listed.stream(), removed.stream()).toList();
-        return self == null ? OwnAddress.find(all, listed) : Optional.of(self).filter(all::contains);
+        return self == null
+                ? OwnAddress.find(all, listed)
+                : all.stream().filter(address -> Addresses.same(address, self)).findAny();
     }
 
     private static SortedSet<String> checked(Collection<String> addresses) {
-        SortedSet<String> all = new TreeSet<>();
+        SortedSet<String> all = new TreeSet<>(Addresses.ORDER);
         for (String address : requireNonNull(addresses, "addresses")) {
             if (!all.add(checked(requireNonNull(address, "addresses contains null"))) || all.size() > MAX_ADDRESSES) {
                 throw new IllegalArgumentException(
@@ -109,7 +113,10 @@ public final class MemberList {
     private static String checked(String address) {
         String text = PeerSettings.normalized(address.strip());
         InetSocketAddress parsed = AddressText.parse(text);
-        if (parsed == null || !canExist(parsed) || text.matches("(0\\.0\\.0\\.0|\\[[0:]+]):.*|.*[,;].*|.{262,}")) {
+        if (parsed == null
+                || !canExist(parsed)
+                || AddressText.isWildcard(parsed.getHostString())
+                || text.matches(".*[,;].*|.{262,}")) {
             throw new IllegalArgumentException("Other instances cannot connect to \"" + address
                     + "\". Write one host and port in each address, as in 10.0.0.1:7000");
         }

@@ -11,6 +11,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.transport.TransportLimits;
+import io.jangada.transport.address.AddressText;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -83,7 +84,7 @@ final class NodeSettings {
         Map<NodeId, MemberInfo> infos = new HashMap<>();
         addresses.forEach((node, address) -> infos.put(
                 node,
-                address.startsWith("0.0.0.0:") || address.startsWith("[::]:")
+                AddressText.isWildcard(PeerSettings.parse(address).getHostString())
                         ? MemberInfo.UNKNOWN
                         : MemberInfo.at(address)));
         return infos;

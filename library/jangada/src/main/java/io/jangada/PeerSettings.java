@@ -20,12 +20,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The settings for the identity and the connections of a node or a host. */
 final class PeerSettings {
+    private static final int FIRST_UNPRIVILEGED_PORT = 1024;
+
     ClusterId cluster = new ClusterId(1);
 
     @Nullable
@@ -137,7 +140,7 @@ final class PeerSettings {
         return address;
     }
 
-    /** Returns the one spelling of an address that instances compare. */
+    /** Returns the spelling of an address that instances report: in lower case, and with the brackets of IPv6. */
     static String normalized(String address) {
         return normalized(parse(address));
     }
@@ -153,11 +156,22 @@ final class PeerSettings {
             return socket.address();
         }
         HostAndPort parts = HostAndPort.split(address);
-        // Rejects slashes because users often write a URL. Accepts an IPv6 address without brackets.
+        if (AddressText.isLiteral(address) && address.contains(":") && (parts == null || !endsWithPort(parts))) {
+            throw new IllegalArgumentException("The IPv6 address \"" + address
+                    + "\" has no port. Write it in brackets before the port, as in [fd00::1]:7000");
+        }
+        // Rejects slashes because users often write a URL.
         if (parts == null || !parts.isPrintable() || address.contains("/")) {
             throw new IllegalArgumentException(
                     "\"" + address + "\" is not an address. Write host:port, as in 10.0.0.1:7000");
         }
         return parts.unresolved();
+    }
+
+    /** Without brackets, {@code fd00::1:7000} has a port, but {@code fd00::1:2} ends with a part of the IP address. */
+    private static boolean endsWithPort(HostAndPort parts) {
+        return AddressText.isLiteral(parts.host())
+                && (parts.port() >= FIRST_UNPRIVILEGED_PORT
+                        || Set.of(0, 80, 443).contains(parts.port()));
     }
 }

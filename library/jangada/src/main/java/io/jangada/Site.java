@@ -1,5 +1,6 @@
 package io.jangada;
 
+import io.jangada.api.internal.Addresses;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
@@ -43,8 +44,8 @@ interface Site {
         try {
             return addressReader().readAlternatives(text).stream()
                     .map(PeerSettings::normalized)
-                    .anyMatch(
-                            address -> address.equals(self) || listenAddresses().contains(address));
+                    .anyMatch(address -> Addresses.same(address, self)
+                            || Addresses.setOf(listenAddresses()).contains(address));
         } catch (Throwable e) {
             return false;
         }

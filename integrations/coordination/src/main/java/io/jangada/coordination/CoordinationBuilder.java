@@ -352,7 +352,7 @@ public final class CoordinationBuilder {
                 && (served == null
                         || (clientAddress == null
                                 && clientPortOffset == CLIENT_PORT_OFFSET
-                                && served.matches("(localhost|127[.0-9]+|\\[::1]):.*")));
+                                && served.matches("(localhost|127[.0-9]+|\\[[0:]+1]):.*")));
         return newGroupWait != null
                 ? new NewGroupWait(newGroupWait, false)
                 : new NewGroupWait(lone ? Duration.ZERO : timeToLive, !lone);

@@ -2,6 +2,7 @@ package io.jangada.node.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.Addresses;
 import io.jangada.core.membership.Succession;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -60,8 +61,8 @@ public final class BootstrapRules {
 
     private final InstanceReport own;
     private final InstanceSettings settings;
-    private final SortedMap<String, InstanceReport> answers = new TreeMap<>();
-    private final SortedMap<String, String> problems = new TreeMap<>();
+    private final SortedMap<String, InstanceReport> answers = new TreeMap<>(Addresses.ORDER);
+    private final SortedMap<String, String> problems = new TreeMap<>(Addresses.ORDER);
     private boolean hasLeft;
     private String recoveryFile = "";
 
@@ -75,7 +76,7 @@ public final class BootstrapRules {
     public void answered(String address, InstanceReport report) {
         if (report.settings().cluster() != settings.cluster()) {
             problems.put(address, "it has another cluster id");
-        } else if (!report.address().equals(address)) {
+        } else if (!report.isAt(address)) {
             problems.put(address, "it calls itself " + report.address());
         } else if (!report.id().equals(own.id())) {
             answers.put(address, report);
@@ -84,7 +85,7 @@ public final class BootstrapRules {
 
     /** Records that an address has not answered. Some networks keep an instance from reaching its own address. */
     public void failed(String address, String why) {
-        if (!address.equals(own.address())) {
+        if (!own.isAt(address)) {
             problems.put(address, why);
         }
     }
@@ -118,7 +119,7 @@ public final class BootstrapRules {
         long identity = own.term();
         for (String address : own.lineage().isEmpty() ? settings.named() : Set.of(own.address())) {
             InstanceReport member = requireNonNull(answers.get(address));
-            voters.put(member.id(), MemberInfo.at(address).withIncarnation(member.incarnation()));
+            voters.put(member.id(), MemberInfo.at(member.address()).withIncarnation(member.incarnation()));
             identity += member.incarnation();
         }
         identity = own.lineage().isEmpty()
@@ -191,9 +192,11 @@ public final class BootstrapRules {
             return waitFor("a group, or for all of " + settings.named() + " to report the same settings and no data"
                     + details());
         }
-        String first = settings.named().first();
-        return new Decision(
-                first.equals(own.address()) ? Action.BOOTSTRAP : Action.WAIT, first + " to bootstrap the group", own);
+        // Older releases choose the first text. Each instance's own spelling gives all lists the same order.
+        String first = Collections.min(settings.named().stream()
+                .map(address -> requireNonNull(answers.get(address)).address())
+                .toList());
+        return new Decision(own.isAt(first) ? Action.BOOTSTRAP : Action.WAIT, first + " to bootstrap the group", own);
     }
 
     private Decision withoutLeader(InstanceReport best, String recovery) {

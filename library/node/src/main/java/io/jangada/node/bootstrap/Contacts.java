@@ -1,7 +1,8 @@
 package io.jangada.node.bootstrap;
 
-import java.util.HashMap;
+import io.jangada.api.internal.Addresses;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -17,9 +18,9 @@ public final class Contacts {
 
     private record Heard(InstanceReport report, long atNanos) {}
 
-    private final Map<String, Heard> questions = new HashMap<>();
-    private final Map<String, Heard> answers = new HashMap<>();
-    private final Map<String, Long> probedAtNanos = new HashMap<>();
+    private final Map<String, Heard> questions = new TreeMap<>(Addresses.ORDER);
+    private final Map<String, Heard> answers = new TreeMap<>(Addresses.ORDER);
+    private final Map<String, Long> probedAtNanos = new TreeMap<>(Addresses.ORDER);
 
     public void record(InstanceReport other, boolean isAnswer, long nowNanos) {
         questions.values().removeIf(heard -> nowNanos - heard.atNanos > MEMORY_NANOS);

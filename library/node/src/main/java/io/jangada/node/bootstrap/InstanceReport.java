@@ -1,5 +1,6 @@
 package io.jangada.node.bootstrap;
 
+import io.jangada.api.internal.Addresses;
 import io.jangada.core.membership.Lineage;
 import io.jangada.core.message.HistoryNotice;
 import io.jangada.core.model.MemberInfo;
@@ -52,6 +53,10 @@ public record InstanceReport(
         return settings.address();
     }
 
+    public boolean isAt(String address) {
+        return Addresses.same(address(), address);
+    }
+
     public Membership members() {
         return lineage.members();
     }
@@ -76,7 +81,7 @@ public record InstanceReport(
                 .filter(test)
                 .map(node -> members().infoOf(node).address())
                 .filter(address -> !address.isEmpty())
-                .collect(Collectors.toCollection(TreeSet::new));
+                .collect(Collectors.toCollection(() -> new TreeSet<>(Addresses.ORDER)));
     }
 
     public SortedSet<String> addresses() {
@@ -93,13 +98,13 @@ public record InstanceReport(
     /** Returns the members at an address. During a replacement, there are two. */
     public List<NodeId> membersAt(String address) {
         return members().members().stream()
-                .filter(node -> members().infoOf(node).address().equals(address))
+                .filter(node -> Addresses.same(members().infoOf(node).address(), address))
                 .toList();
     }
 
     /** Returns the addresses that the settings name, but the membership does not. */
     public SortedSet<String> outsiders() {
-        SortedSet<String> outside = new TreeSet<>(settings.named());
+        SortedSet<String> outside = Addresses.setOf(settings.named());
         outside.removeAll(addresses());
         outside.remove(address());
         return outside;
@@ -108,7 +113,7 @@ public record InstanceReport(
     /** Returns whether its data folder belongs to a member at another address. */
     public boolean isDisplaced() {
         String stored = members().infoOf(id).address();
-        return !lineage.isEmpty() && !stored.isEmpty() && !stored.equals(address());
+        return !lineage.isEmpty() && !stored.isEmpty() && !isAt(stored);
     }
 
     boolean hasFolderOf(InstanceReport other) {

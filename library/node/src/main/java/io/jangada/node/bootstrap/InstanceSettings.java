@@ -1,6 +1,8 @@
 package io.jangada.node.bootstrap;
 
+import io.jangada.api.internal.Addresses;
 import java.util.SortedSet;
+import java.util.function.UnaryOperator;
 
 /**
  * The settings that an instance shows to the others. All addresses have the form {@code host:port}.
@@ -19,6 +21,25 @@ public record InstanceSettings(
         SortedSet<String> removed,
         boolean moved,
         long initialState) {
+    public InstanceSettings {
+        named = Addresses.setOf(named);
+        removed = Addresses.setOf(removed);
+    }
+
+    /** Returns equal settings with the spellings of a group. Its members of older releases compare the texts. */
+    public InstanceSettings spelledAsIn(InstanceReport group) {
+        SortedSet<String> known = group.addresses();
+        UnaryOperator<String> spell = text -> Addresses.spelledAsIn(known, text);
+        return new InstanceSettings(
+                cluster,
+                spell.apply(address),
+                Addresses.setOf(named.stream().map(spell).toList()),
+                listed,
+                Addresses.setOf(removed.stream().map(spell).toList()),
+                moved,
+                initialState);
+    }
+
     public boolean leaves() {
         return removed.contains(address);
     }

@@ -74,7 +74,7 @@ public final class SplitBrain {
         // The other group may reuse the addresses of lost members of this one.
         Set<String> ours = own.joinedAddresses();
         ours.removeAll(other.joinedAddresses());
-        if (!own.address().equals(other.address())) {
+        if (!own.isAt(other.address())) {
             ours.add(own.address());
         }
         boolean claimed = !Collections.disjoint(other.addresses(), ours);

@@ -1,6 +1,7 @@
 package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.Addresses;
 import io.jangada.api.internal.SafeText;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.model.MemberInfo;
@@ -102,7 +103,7 @@ public final class HostMembers {
     }
 
     private static boolean differs(String address, String other) {
-        return !address.isEmpty() && !other.isEmpty() && !address.equals(other);
+        return !address.isEmpty() && !other.isEmpty() && !Addresses.same(address, other);
     }
 
     private List<Map<NodeId, MemberInfo>> otherAddresses(Map<NodeId, MemberInfo> newest) {

@@ -3,6 +3,7 @@ package io.jangada.node.loop;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.Addresses;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
@@ -208,7 +209,10 @@ public final class EffectExecutor<R> {
         Membership members = raft.knownMembership();
         identityIsUncommitted =
                 members.identity() != raft.status().currentMembership().identity();
-        members.info().forEach((node, info) -> newAddresses.remove(node, info.address()));
+        newAddresses
+                .entrySet()
+                .removeIf(each -> Addresses.same(
+                        each.getValue(), members.infoOf(each.getKey()).address()));
         if (silent) {
             transport.members(group, Membership.ofVoters(raft.status().self()));
         } else if (!members.isNone()) {

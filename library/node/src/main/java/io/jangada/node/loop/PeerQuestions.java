@@ -33,7 +33,7 @@ final class PeerQuestions {
                 .thenApply(InstanceReport::decode)
                 .thenApplyAsync(
                         other -> {
-                            if (other.address().equals(address)) {
+                            if (other.isAt(address)) {
                                 contacts.record(other, true, loop.clock.nanoTime());
                                 judge(survey.report(), other);
                             }
@@ -71,8 +71,7 @@ final class PeerQuestions {
 
     private void judge(InstanceReport own, InstanceReport other) {
         if (SplitBrain.yields(own, other)) {
-            if (contacts.isMutual(other)
-                    || (contacts.hasLostItsName(own) && !own.address().equals(other.address()))) {
+            if (contacts.isMutual(other) || (contacts.hasLostItsName(own) && !own.isAt(other.address()))) {
                 yieldTo(other.address());
             } else {
                 probe(own.address(), own);

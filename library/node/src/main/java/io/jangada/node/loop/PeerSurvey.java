@@ -1,6 +1,7 @@
 package io.jangada.node.loop;
 
 import io.jangada.api.ReadLevel;
+import io.jangada.api.internal.Addresses;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.membership.Lineage;
@@ -19,6 +20,7 @@ import io.jangada.node.bootstrap.BootstrapRules.Decision;
 import io.jangada.node.bootstrap.Copies;
 import io.jangada.node.bootstrap.InstanceLife;
 import io.jangada.node.bootstrap.InstanceReport;
+import io.jangada.node.bootstrap.InstanceSettings;
 import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.node.bootstrap.InstanceState;
 import io.jangada.node.bootstrap.SplitBrain;
@@ -70,11 +72,12 @@ final class PeerSurvey {
     private final long startNanos;
 
     /** The members of each group that has a member at this address. The list of this instance may be outdated. */
-    private final Set<String> claimants = new TreeSet<>();
+    private final Set<String> claimants = new TreeSet<>(Addresses.ORDER);
 
     /** The end of claims that only a stranger may have made. After a mutual contact, they have none. */
     private long claimedUntilNanos = Long.MIN_VALUE;
 
+    private InstanceSettings settings;
     private MembershipAt request = InstanceReport.NO_REQUEST;
 
     /** The membership under which a node without a list has nothing to ask. */
@@ -95,6 +98,8 @@ final class PeerSurvey {
         this.run = run;
         this.startNanos = loop.clock.nanoTime();
         this.nextNanos = startNanos;
+        this.settings = setup.settings();
+        this.settings = settings.spelledAsIn(report());
         this.life = new InstanceLife(report(), setup.hosted());
         this.questions = new PeerQuestions(this, loop);
         if (marks.has(Mark.REPLACED)) {
@@ -112,7 +117,7 @@ final class PeerSurvey {
         Membership members = InstanceReport.withAddresses(
                 log.members(), (node, text) -> setup.reader().apply(text));
         return new InstanceReport(
-                setup.settings(),
+                settings,
                 status.self(),
                 loop.initialConfig.raft().options().incarnation(),
                 new Lineage(log.stage(), new MembershipAt(log.latest().index(), members)),
@@ -214,14 +219,16 @@ final class PeerSurvey {
         } else if (doubts.isEmpty()) {
             complete = loop.raftStatus().membership();
         }
-        return life.isStarting() || (!own.leader().isNone() && own.lineage().hasEvidence()) ? doubts : new TreeSet<>();
+        return life.isStarting() || (!own.leader().isNone() && own.lineage().hasEvidence())
+                ? doubts
+                : Addresses.setOf(Set.of());
     }
 
     private void ask(InstanceReport own, SortedSet<String> addresses) {
         request = InstanceReport.NO_REQUEST;
         busy = !addresses.isEmpty() || life.isStarting();
         if (busy) {
-            SortedMap<String, CompletableFuture<InstanceReport>> answers = new TreeMap<>();
+            SortedMap<String, CompletableFuture<InstanceReport>> answers = new TreeMap<>(Addresses.ORDER);
             addresses.forEach(address -> answers.put(address, questions.ask(address, own)));
             afterwards(
                     CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new)),
@@ -251,6 +258,7 @@ final class PeerSurvey {
                 answers.put(address, other);
                 rules.answered(address, other);
                 recordClaim(own, other);
+                settings = own.lineage().isEmpty() ? settings.spelledAsIn(other) : settings;
             } catch (CompletionException e) {
                 rules.failed(address, String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
             }

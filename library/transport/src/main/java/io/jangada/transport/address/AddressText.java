@@ -1,5 +1,6 @@
 package io.jangada.transport.address;
 
+import io.jangada.api.internal.Addresses;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -60,7 +61,8 @@ public final class AddressText {
         return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
     }
 
-    private static boolean isWildcard(String host) {
+    /** Returns whether a host is 0.0.0.0 or ::, in any spelling. */
+    public static boolean isWildcard(String host) {
         byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
         if (literal == null) {
             return false;
@@ -73,8 +75,8 @@ public final class AddressText {
         return true;
     }
 
-    /** Returns whether both have the same port and host text. Names are not looked up. */
+    /** Returns whether both have the same port, and the same IP address or name. Names are not looked up. */
     public static boolean same(InetSocketAddress one, InetSocketAddress other) {
-        return one.getPort() == other.getPort() && one.getHostString().equals(other.getHostString());
+        return one.getPort() == other.getPort() && Addresses.same(of(one), of(other));
     }
 }

@@ -85,7 +85,7 @@ public final class MemberAnnouncement {
     private List<HttpUrl> peerUrls(Membership now) {
         HttpUrl own = wanted.peerUrls().get(0);
         return moved.peerUrls(wanted.name(), Member.of(clusterView.self(), now).peerUrls()).stream()
-                .map(url -> url.address().equals(own.address()) ? own : url)
+                .map(url -> url.hasAddressOf(own) ? own : url)
                 .toList();
     }
 

@@ -123,7 +123,7 @@ public final class MemberChanges {
     }
 
     private static boolean hasAnyOf(Membership now, NodeId member, List<HttpUrl> peerUrls) {
-        List<String> addresses = peerUrls.stream().map(HttpUrl::address).toList();
-        return Member.of(member, now).peerUrls().stream().map(HttpUrl::address).anyMatch(addresses::contains);
+        return Member.of(member, now).peerUrls().stream()
+                .anyMatch(url -> peerUrls.stream().anyMatch(url::hasAddressOf));
     }
 }

@@ -30,9 +30,8 @@ public record MovedMembers(ServerConfig config) {
     public void warnIfUnreachable(NodeId self, Membership membership) {
         List<HttpUrl> stored = Member.of(self, membership).peerUrls();
         boolean reached = stored.stream()
-                .anyMatch(url -> url.address().equals(config.advertisePeerUrl().address())
-                        || config.listenPeerUrls().stream()
-                                .anyMatch(own -> own.address().equals(url.address())));
+                .anyMatch(url -> url.hasAddressOf(config.advertisePeerUrl())
+                        || config.listenPeerUrls().stream().anyMatch(url::hasAddressOf));
         if (!reached && !stored.isEmpty() && membership.members().size() > 1 && !config.membersMoved()) {
             LOG.warn(
                     "the other members connect to {}, but the peer URL of this member is {}. If only this member has"

@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.api.internal.Addresses;
 import io.jangada.api.internal.SafeText;
 import io.jangada.transport.address.HostAndPort;
 import io.jangada.transport.address.SocketPath;
@@ -100,6 +101,11 @@ public record HttpUrl(boolean secure, String host, int port) {
         return isSocket() ? new SocketPath(host).toString() : authority();
     }
 
+    /** Returns whether both URLs are equal except for TLS. The spelling of an IP address does not matter. */
+    public boolean hasAddressOf(HttpUrl other) {
+        return Addresses.same(address(), other.address());
+    }
+
     /** Returns the address for the transport, without a lookup of its name. */
     public InetSocketAddress unresolved() {
         return isSocket() ? new SocketPath(host).address() : InetSocketAddress.createUnresolved(bareHost(), port);
@@ -112,7 +118,7 @@ public record HttpUrl(boolean secure, String host, int port) {
 
     /** Returns whether only programs on the same machine can use the address. */
     public boolean isLoopback() {
-        return isSocket() || host.equals("localhost") || host.equals("[::1]") || host.matches("127\\.[0-9.]+");
+        return isSocket() || host.matches("localhost|\\[[0:]+1]|127\\.[0-9.]+");
     }
 
     @Override
@@ -126,11 +132,11 @@ public record HttpUrl(boolean secure, String host, int port) {
     // The first call of a generated method takes milliseconds, which would delay each start.
     @Override
     public boolean equals(Object other) {
-        return other instanceof HttpUrl that && secure == that.secure && host.equals(that.host) && port == that.port;
+        return other instanceof HttpUrl that && secure == that.secure && hasAddressOf(that);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(secure, host, port);
+        return Objects.hash(secure, Addresses.key(address()));
     }
 }

@@ -166,8 +166,7 @@ final class ClusterJoin {
         HttpUrl own = config.advertisePeerUrl();
         // During a replacement, the old voter and the new learner can have the same URL.
         Listed self = members.stream()
-                .filter(member ->
-                        member.peerUrls().stream().map(HttpUrl::address).anyMatch(own.address()::equals))
+                .filter(member -> member.peerUrls().stream().anyMatch(own::hasAddressOf))
                 .reduce((one, other) -> one.mayHaveVoted() ? other : one)
                 .orElseThrow(() -> new StartException("the cluster has no member with the peer URL " + own
                         + " (--initial-advertise-peer-urls or --listen-peer-urls). Add it first: jangada member add "
