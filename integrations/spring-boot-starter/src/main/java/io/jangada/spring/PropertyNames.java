@@ -2,23 +2,66 @@ package io.jangada.spring;
 
 import java.lang.reflect.RecordComponent;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Finds the mistakes that Spring Boot ignores or does not explain. An unknown variable can belong to Kubernetes, the
- * launcher or the application. So it stops the start only if it would leave connections without their TLS.
+ * Finds the mistakes that Spring Boot ignores or does not explain. An unknown variable can belong to the application.
+ * So it stops the start only if it would leave connections without their TLS.
  */
 record PropertyNames(ConfigurableEnvironment environment) {
+    /** The names of other programs. The starter depends on none of them, so a test compares this with the manual. */
+    private static final Pattern FOREIGN = Pattern.compile("""
+            # The system properties of the library, the launcher and the tests
+            jangada\\.(skipEntries|terminal|log\\.level|password\\.rounds|seeds\\.percent|(bench|lab|server)\\..*)
+            # Kubernetes describes each service
+            | JANGADA(\\w*_)?(SERVICE_(HOST|PORT\\w*)|PORT_\\d+_(TCP|UDP|SCTP)\\w*)
+            | JANGADA_(
+                # The launcher and the command line
+                ARGUMENTS|HOME|JAVA|JAVA_OPTS|MEMORY|MVN|CLI_JAR|SERVER_JAR
+                | ADMIN|(ADMIN_)?(CACERT|CERT|KEY)|ENDPOINTS|USER|PASSWORD
+                # The server
+                | NAME|DATA_DIR|WAL_DIR|MEMBERS_MOVED|HEARTBEAT_INTERVAL|ELECTION_TIMEOUT|SLOW_REQUEST|CORS|FLOOD_SHARE
+                | (ADVERTISE|AUTH|AUTO_COMPACTION|BACKUP|ENABLE|INITIAL|LOG|MAX|QUOTA|REPORTED|WATCH)_\\w+
+                | LISTEN_\\w+_URLS|CONSOLE\\w*|SNAPSHOT_(COUNT|BYTES|CATCHUP_ENTRIES)|STRICT_AUTH
+                | (PEER_)?(CLIENT_)?((CERT|KEY|TRUSTED_CA|CRL)_FILE|CERT_AUTH|CERT_ALLOWED_(CN|HOSTNAME)|AUTO_TLS)
+                | TLS_(MIN|MAX)_VERSION|CIPHER_SUITES|REQUIRE_TLS|PEER_ALLOW_PLAIN_TEXT)
+            """, Pattern.COMMENTS);
+
+    static boolean isForeign(String name, @Nullable Object value) {
+        return FOREIGN.matcher(name).matches()
+                || (name.matches("JANGADA_JOIN|JANGADA\\w*_PORT")
+                        && String.valueOf(value).contains(":"));
+    }
+
+    /** Spring would take these variables for invalid values of {@code jangada.join} and {@code jangada.members}. */
+    private void hideCollisions() {
+        String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        if (environment.getPropertySources().get(name) instanceof SystemEnvironmentPropertySource source) {
+            Map<String, Object> others = new HashMap<>(source.getSource());
+            if (others.entrySet()
+                    .removeIf(each -> each.getKey().matches("JANGADA_(JOIN|MEMBERS_.*)")
+                            && isForeign(each.getKey(), each.getValue()))) {
+                environment.getPropertySources().replace(name, new SystemEnvironmentPropertySource(name, others));
+            }
+        }
+    }
+
     void check() {
+        hideCollisions();
         if (!environment.getProperty("jangada.members", "").isEmpty()) {
             throw BuilderSettings.invalid(
                     "members",
@@ -35,7 +78,9 @@ record PropertyNames(ConfigurableEnvironment environment) {
             if (environment.getPropertySources().get(source) instanceof EnumerablePropertySource<?> all) {
                 for (String name : all.getPropertyNames()) {
                     String plain = asVariable(name, "").replaceAll("(_|\\[)[0-9]+[]_]?$", "");
-                    if (plain.startsWith("JANGADA") && !known.contains(plain)) {
+                    if (plain.startsWith("JANGADA")
+                            && !known.contains(plain)
+                            && !isForeign(name, all.getProperty(name))) {
                         reportUnknown(name, plain);
                     }
                 }
