@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -97,6 +98,29 @@ public final class MemberList {
         return self == null
                 ? OwnAddress.find(all, listed)
                 : all.stream().filter(address -> Addresses.same(address, self)).findAny();
+    }
+
+    /**
+     * Returns the address of a member that this instance may have been with other settings. An instance outside the
+     * list is a plain client only if the result is empty. Blocks for lookups of names, and for one connection. With
+     * {@link #self}, the result is one of these:
+     *
+     * <ul>
+     *   <li>an address with the same port, and another name or IP address of the same host,
+     *   <li>the only address on this machine, if no process listens at it.
+     * </ul>
+     *
+     * @param members the addresses that a group has stored
+     * @throws IOException if {@link #self} is not set, in the same cases as for {@link #findSelf}
+     */
+    public Optional<String> findSelfAmong(Collection<String> members) throws IOException {
+        List<String> all =
+                Addresses.setOf(requireNonNull(members, "members").stream()
+                                .map(PeerSettings::normalized)
+                                .toList())
+                        .stream()
+                        .toList();
+        return self == null ? OwnAddress.find(all, Set.of()) : OwnAddress.findAlias(self, all);
     }
 
     private static SortedSet<String> checked(Collection<String> addresses) {

@@ -1,14 +1,18 @@
 package io.jangada;
 
+import io.jangada.api.internal.Addresses;
 import io.jangada.transport.address.AddressText;
+import io.jangada.transport.address.HostAndPort;
 import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +24,7 @@ import org.slf4j.LoggerFactory;
 final class OwnAddress {
     private static final Logger LOG = LoggerFactory.getLogger(Jangada.class);
     private static final int ATTEMPTS_PER_LINE = 20;
+    private static final int CONNECT_MILLIS = 1_000;
     private static final long PAUSE_NANOS = 500_000_000;
 
     private OwnAddress() {}
@@ -63,6 +68,54 @@ final class OwnAddress {
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
+    }
+
+    /** See {@link MemberList#findSelfAmong}. */
+    static Optional<String> findAlias(String self, List<String> addresses) throws IOException {
+        int port = PeerSettings.parse(self).getPort();
+        List<String> onMachine = new ArrayList<>();
+        for (String address : addresses) {
+            boolean sameHost = hasSameHost(self, address);
+            if (Addresses.same(self, address)
+                    || (sameHost && PeerSettings.parse(address).getPort() == port)) {
+                return Optional.of(address);
+            } else if (sameHost || hasOwnHostName(address) || hasOwnInterface(address)) {
+                onMachine.add(address);
+            }
+        }
+        // A client can run beside a member. If several members share the machine, only the port identifies one.
+        return onMachine.size() == 1 && !listens(onMachine.get(0)) ? Optional.of(onMachine.get(0)) : Optional.empty();
+    }
+
+    /** Compares the labels of the names first, because the records of a new pod can be missing or stale. */
+    private static boolean hasSameHost(String one, String other) {
+        String first = HostAndPort.withoutFinalDot(PeerSettings.parse(one).getHostString()) + ".";
+        String second = HostAndPort.withoutFinalDot(PeerSettings.parse(other).getHostString()) + ".";
+        return first.startsWith(second)
+                || second.startsWith(first)
+                || !Collections.disjoint(recordsOf(one), recordsOf(other));
+    }
+
+    private static boolean hasOwnInterface(String address) throws IOException {
+        for (InetAddress host : recordsOf(address)) {
+            if (NetworkInterface.getByInetAddress(host) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean listens(String address) {
+        for (InetAddress host : recordsOf(address)) {
+            try (Socket socket = new Socket()) {
+                socket.connect(
+                        new InetSocketAddress(host, PeerSettings.parse(address).getPort()), CONNECT_MILLIS);
+                return true;
+            } catch (IOException e) {
+                LOG.debug("cannot connect to {} at {}", address, host, e);
+            }
+        }
+        return false;
     }
 
     private static boolean hasOwnHostName(String address) {

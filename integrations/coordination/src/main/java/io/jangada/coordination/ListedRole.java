@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -100,27 +99,27 @@ final class ListedRole implements AutoCloseable {
         }
     }
 
-    /** After the rollback of a longer list, the group still counts on the member that had this address. */
+    /**
+     * After the rollback of a longer list, or with another spelling of its address, this instance is a missing voter.
+     */
     private void awaitNoVote(Instance instance) throws IOException {
         for (; !thread.isShutdown(); LockSupport.parkNanos(PAUSE_NANOS)) {
             CompletableFuture<GroupAnswer> voters = instance.client.query(new GroupRequest.GetVoters());
             if (Instance.await(voters, instance.times.requestTimeout().toNanos())
                     && !voters.isCompletedExceptionally()) {
-                List<String> unlisted = voters.join().rows().stream()
-                        .map(row -> row.name().toLowerCase(Locale.ROOT))
-                        .filter(address ->
-                                !address.isEmpty() && !members.addresses().contains(address))
-                        .distinct()
+                List<String> addresses = voters.join().rows().stream()
+                        .map(GroupAnswer.Row::name)
+                        .filter(address -> !address.isEmpty())
                         .toList();
-                Optional<String> own = unlisted.isEmpty()
-                        ? Optional.empty()
-                        : members.removing(unlisted).findSelf();
+                // Members of older releases do not name the voters.
+                Optional<String> own = members.findSelfAmong(addresses.isEmpty() ? members.addresses() : addresses);
                 if (own.isEmpty()) {
                     return;
                 }
-                String text =
-                        "The group has a voter at " + own.get() + ", but this instance is not in the list. List that"
-                                + " address again, or remove it (MemberList.removing, or jangada-group.remove)";
+                String text = "The group has a voter at " + own.get() + " on this machine, but the address of this"
+                        + " instance is not in the list " + members.addresses() + ". If this instance is that voter,"
+                        + " write that address in the list and in MemberList.self (jangada-group.self). Otherwise"
+                        + " start that voter, or remove it (MemberList.removing, or jangada-group.remove)";
                 if (!text.equals(doubt)) {
                     LoggerFactory.getLogger(Coordination.class).warn(text);
                 }

@@ -10,6 +10,7 @@ import io.jangada.LocalNetwork;
 import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.MemberInfo;
+import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Equal IP addresses are equal in any spelling. The network is in memory, so its addresses are only names. */
+/**
+ * Equal IP addresses are equal in any spelling. The groups run on a network in memory, so their addresses are only
+ * names.
+ */
 @Timeout(60)
 class AddressSpellingTest {
     private static final List<String> SHORT = List.of("[fd00::2]:7000", "[fd00::10]:7000", "[fd00::3]:7000");
@@ -74,6 +78,24 @@ class AddressSpellingTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Jangada.builder(machine()).self(1, address))
                 .withMessageContainingAll(address, "[fd00::1]:7000");
+    }
+
+    /** These names are equal without a lookup. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Shop-2.peers", "shop-2", "shop-2.peers.", "shop-2.peers.prod.svc.cluster.local."})
+    void anotherSpellingOfAMembersNameIsRecognized(String host) throws IOException {
+        assertThat(MemberList.of(SHORT).self(host + ":7000").findSelfAmong(List.of("shop-2.peers:7000")))
+                .contains("shop-2.peers:7000");
+    }
+
+    @Test
+    void anInstanceWithAnotherPortIsAClientOnlyWhileTheMemberOfItsMachineRuns() throws IOException {
+        List<String> addresses = FreePorts.addresses(2);
+        List<String> member = addresses.subList(0, 1);
+        MemberList list = MemberList.of(member).self(addresses.get(1));
+        assertThat(list.findSelfAmong(member)).contains(member.get(0));
+        group.start(Jangada.builder(machine()).self(1, member.get(0)).inMemory());
+        assertThat(list.findSelfAmong(member)).isEmpty();
     }
 
     private RaftNode<Long> startListed(List<String> list, String self, Path folder) throws IOException {

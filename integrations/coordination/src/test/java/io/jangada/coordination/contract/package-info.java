@@ -1,0 +1,5 @@
+/** Tests that use only exported packages. */
+@NullMarked
+package io.jangada.coordination.contract;
+
+import org.jspecify.annotations.NullMarked;
