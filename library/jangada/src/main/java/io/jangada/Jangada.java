@@ -119,7 +119,8 @@ public final class Jangada<R extends @Nullable Object> {
     /**
      * Sets whether the addresses in the settings replace those that the group has stored, because members have moved
      * with their data folders. The default is false: the folder could be a copy whose original still runs. With either
-     * value, a node stays silent if its original answers.
+     * value, a node stays silent if its original answers. A node with an id can also confirm its move with a
+     * {@link io.jangada.core.model.MembershipStep.Describe} for itself.
      */
     public Jangada<R> membersMoved(boolean value) {
         settings.moved = value;

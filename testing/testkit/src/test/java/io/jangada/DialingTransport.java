@@ -40,6 +40,9 @@ final class DialingTransport implements Transport {
         String address;
         String dialed = "";
 
+        /** The address in the latest greeting of the peer. */
+        String announced = "";
+
         @Nullable
         DialingTransport target;
 
@@ -66,6 +69,9 @@ final class DialingTransport implements Transport {
                 receiver.peerKnowsGroup(peer, false);
             }
             DialingTransport other = world.reach(machine, address);
+            if (other == null && !announced.isEmpty() && members.infoOf(peer).incarnation() != 0) {
+                other = world.reach(machine, announced);
+            }
             if (target == null && other != null) {
                 greet(other, receiver);
             }
@@ -80,7 +86,7 @@ final class DialingTransport implements Transport {
             } else if (!other.knows(DialingTransport.this)) {
                 own.peerDisowned(peer);
             } else {
-                other.linkTo(self, machine.address());
+                other.linkTo(self, machine.address()).announced = machine.address();
                 announcedIdentity = other.members.identity();
                 target = other;
                 dialed = address;

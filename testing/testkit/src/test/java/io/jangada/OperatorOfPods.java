@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.OperatedHistory.Release;
 import io.jangada.api.ReadLevel;
+import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.ForcedMembership;
 import io.jangada.testkit.disk.Survival;
@@ -58,7 +61,40 @@ final class OperatorOfPods {
             replaceAddress();
         } else if (group.listed && pods.size() == 5 && random.chance(0.5)) {
             chooseSurvivor();
+        } else if (!group.listed && pods.size() > 2) {
+            announceAddress();
         }
+    }
+
+    /** A data folder starts at a new address, and its program tells the group. The original may still run. */
+    private void announceAddress() {
+        boolean copied = random.chance(0.4);
+        happens(copied ? "copy announced" : "address announced");
+        OperatedMachine old = random.pick(pods);
+        OperatedMachine moved = world.newMachine(0, 10 + old.number);
+        if (!copied) {
+            old.kill();
+            pods.set(pods.indexOf(old), moved);
+        }
+        moved.id = old.id;
+        moved.release = old.release;
+        moved.disk = old.disk.copy();
+        moved.disk.crash(Survival.EVERYTHING);
+        group.configure(moved, pods, false);
+        group.start(moved);
+        world.pause();
+        MembershipStep step = new MembershipStep.Describe(NodeId.of(moved.id), MemberInfo.at(moved.address()));
+        for (int left = 3; left > 0; left--) {
+            var change = requireNonNull(moved.node).changeMembership(MembershipChange.of(step), Duration.ofSeconds(4));
+            world.await(5_000, change::isDone);
+        }
+        settle();
+        world.require(
+                !copied || pods.stream().noneMatch(pod -> pod.senders.contains(moved)),
+                "CopiesAreSilent",
+                "a copy has sent Raft messages to production");
+        String address = group.leader().members().infoOf(step.node()).address();
+        world.require(address.equals((copied ? old : moved).address()), "Healing", "the group has " + address);
     }
 
     /** Two of five pods survive: a previous leader with uncommitted entries, and a pod with later commands. */
@@ -97,7 +133,8 @@ final class OperatorOfPods {
             old.kill();
         }
         pods.add(lost ? 0 : random.below(3), world.newMachine(0, 4));
-        group.mustServe = false;
+        group.mustServe = true;
+        group.leaving = lost ? 0 : 1;
         MemberList list = MemberList.of(
                         pods.stream().map(OperatedMachine::address).toList())
                 .removing(List.of(old.address()));
@@ -115,6 +152,7 @@ final class OperatorOfPods {
                 "Healing",
                 old + " is still a member");
         old.kill();
+        group.leaving = 0;
         settle();
     }
 

@@ -89,6 +89,8 @@ public class OperatorSimulationTest {
                         "surge",
                         "address replaced",
                         "lost address replaced",
+                        "address announced",
+                        "copy announced",
                         "choice of a survivor",
                         "wrong release",
                         "rollback",

@@ -20,6 +20,9 @@ final class Production {
     /** False while the operator or a disaster may cost the quorum. */
     boolean mustServe;
 
+    /** The number of running members that a rollout removes. They are not among the pods. */
+    int leaving;
+
     private final Map<OperatedMachine, Start> starts = new HashMap<>();
 
     private static final class Start {
@@ -96,7 +99,7 @@ final class Production {
     }
 
     private void watch() {
-        int intact = 0;
+        int intact = leaving;
         for (OperatedMachine pod : pods) {
             if (pod.node != null) {
                 NodeStatus status = pod.status();

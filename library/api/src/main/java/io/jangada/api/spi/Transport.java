@@ -46,8 +46,8 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Passes a question to {@link MessageReceiver#answer} of the node at an address, whatever its ids are. Returns at
-     * once. The future must end within a few seconds. Only a list of members without ids and the detection of a split
-     * brain need this method; the default fails.
+     * once. A node waits up to 5 seconds for the answer. Only a list of members without ids and the detection of a
+     * split brain need this method; the default fails.
      *
      * @param address {@code host:port}
      */

@@ -89,7 +89,7 @@ public final class InstanceLife {
 
     /** No answer speaks against this instance. */
     public void confirmed() {
-        enter(isStarting() || state == IN_DOUBT, JOINING, reason);
+        enter(isStarting() || state == IN_DOUBT, JOINING, state == IN_DOUBT ? NO_LEADER : reason);
     }
 
     /** A round of answers has shown why this instance has no leader or no vote. */

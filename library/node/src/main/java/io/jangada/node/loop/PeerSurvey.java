@@ -39,6 +39,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +59,9 @@ final class PeerSurvey {
 
     /** A rival that has not reached this instance by this time after the start counts as a stranger. */
     private static final long RIVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /** A custom transport may never end a question, for example one to an older release. */
+    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long CLAIM_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final int MAX_TEXT = 4_000;
@@ -88,6 +92,13 @@ final class PeerSurvey {
 
     private String createdFile = "";
     private boolean busy;
+
+    /** True if the program has asked the group to store a new address for this node. */
+    private boolean announced;
+
+    /** The questions of the open round. They fail at {@link #nextNanos}. */
+    private List<CompletableFuture<InstanceReport>> open = List.of();
+
     private int rounds;
     private long nextNanos;
 
@@ -135,6 +146,10 @@ final class PeerSurvey {
     long check(long nowNanos) {
         RaftStatus status = loop.raftStatus();
         ledAtNanos = status.leader().isNone() ? ledAtNanos : nowNanos;
+        if (!open.isEmpty() && nowNanos - nextNanos >= 0) {
+            open.forEach(answer -> answer.completeExceptionally(new TimeoutException("no answer in time")));
+            open = List.of();
+        }
         if (life.isFinal() || !(asksAll() || hasDoubts(status, nowNanos))) {
             return Long.MAX_VALUE;
         } else if (!busy && nowNanos - nextNanos >= 0) {
@@ -145,7 +160,22 @@ final class PeerSurvey {
             doubts.addAll(asksAll() ? own.addresses() : own.addresses(unheard(nowNanos)::contains));
             ask(own, doubts);
         }
-        return busy ? Long.MAX_VALUE : nextNanos;
+        return busy && open.isEmpty() ? Long.MAX_VALUE : nextNanos;
+    }
+
+    /**
+     * Takes a new address for this node as the confirmation of its move. The next round still looks for an original.
+     */
+    void requested(MembershipChange change) {
+        for (MembershipStep step : change.steps()) {
+            if (step instanceof MembershipStep.Describe describe && !life.may(InstanceState.May.SEND)) {
+                InstanceReport own = report();
+                String address = setup.reader().apply(describe.info().address());
+                announced |=
+                        step.node().equals(own.id()) && !own.membersAt(address).contains(own.id());
+                nextNanos = announced && !busy ? loop.clock.nanoTime() : nextNanos;
+            }
+        }
     }
 
     private boolean asksAll() {
@@ -230,6 +260,8 @@ final class PeerSurvey {
         if (busy) {
             SortedMap<String, CompletableFuture<InstanceReport>> answers = new TreeMap<>(Addresses.ORDER);
             addresses.forEach(address -> answers.put(address, questions.ask(address, own)));
+            open = List.copyOf(answers.values());
+            nextNanos = loop.clock.nanoTime() + ROUND_NANOS;
             afterwards(
                     CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new)),
                     () -> endRound(answers));
@@ -264,6 +296,7 @@ final class PeerSurvey {
             }
         });
         busy = false;
+        open = List.of();
         long nowNanos = loop.clock.nanoTime();
         // Settings often name a former member, so a node without a list asks less and less often.
         rounds = own.settings().listed() || life.isStarting() ? 0 : Math.min(rounds + 1, setup.hosted() ? 7 : 3);
@@ -279,8 +312,10 @@ final class PeerSurvey {
             return;
         } else if (!own.settings().listed()
                 && !life.may(InstanceState.May.SEND)
+                && !announced
                 && Copies.lacksConfirmation(own, answers.values(), life.isAt(InstanceState.IN_DOUBT))) {
-            life.doubted(BootstrapRules.confirmationOfMove(own, own) + ", or change its address in the group");
+            life.doubted(BootstrapRules.confirmationOfMove(own, own)
+                    + ", or change its address in the group (MembershipStep.Describe)");
         } else if (!own.settings().listed() || life.isAt(InstanceState.CHECKING)) {
             life.confirmed();
         }

@@ -192,6 +192,9 @@ final class RequestSubmitter<R> {
         for (GroupOperation next = inbox.pollOperation(); next != null; next = inbox.pollOperation()) {
             if (requests.hasRoomForOperation()) {
                 requests.add(next);
+                if (next instanceof GroupOperation.Change change && loop.readiness.survey != null) {
+                    loop.readiness.survey.requested(change.change);
+                }
                 submit(next);
             } else {
                 next.fail(RequestErrors.overloaded());

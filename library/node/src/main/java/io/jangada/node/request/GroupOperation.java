@@ -23,7 +23,7 @@ public abstract sealed class GroupOperation extends Request {
     /** A membership change. */
     public static final class Change extends GroupOperation {
         public final RequestFuture<MembershipAt> future = new RequestFuture<>();
-        final MembershipChange change;
+        public final MembershipChange change;
         /** The index that the leader gave to the entry of this change; 0 while it is unknown. */
         long index;
 
