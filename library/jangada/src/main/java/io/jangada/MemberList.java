@@ -95,18 +95,20 @@ public final class MemberList {
      */
     public Optional<String> findSelf() throws IOException {
         List<String> all = Stream.concat(listed.stream(), removed.stream()).toList();
-        return self == null
+        String own = self;
+        return own == null
                 ? OwnAddress.find(all, listed)
-                : all.stream().filter(address -> Addresses.same(address, self)).findAny();
+                : all.stream().filter(address -> Addresses.same(address, own)).findAny();
     }
 
     /**
-     * Returns the address of a member that this instance may have been with other settings. An instance outside the
-     * list is a plain client only if the result is empty. Blocks for lookups of names, and for one connection. With
-     * {@link #self}, the result is one of these:
+     * Returns the address of the member whose place this instance has. An instance outside the list is a plain client
+     * only if the result is empty. Blocks for lookups of names, and for one connection.
+     *
+     * <p>Without {@link #self}, the result is the address of this machine. With it, the result is one of these:
      *
      * <ul>
-     *   <li>an address with the same port, and another name or IP address of the same host,
+     *   <li>an address with the same port, and any name or IP address of the same host,
      *   <li>the only address on this machine, if no process listens at it.
      * </ul>
      *
