@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.Addresses;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * MemberList.of(List.of("10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000")).removing(List.of("10.0.0.4:7000"))
  * }</pre>
  *
- * <p>Each address has the form {@code host:port}; the order does not matter. Immutable.
+ * <p>Each address has the form {@code host:port}, with an IPv6 address in brackets. The order, the case of a name and
+ * the spelling of an IP address do not matter. Immutable.
  */
 public final class MemberList {
     private static final int MAX_ADDRESSES = 32;
@@ -80,23 +83,50 @@ public final class MemberList {
 
     /** Returns the addresses of the members, sorted. */
     public List<String> addresses() {
-        return List.copyOf(listed);
+        return listed.stream().sorted().toList();
     }
 
     /**
-     * Returns the address of this instance, if it is listed or removed. Without {@link #self}, blocks while a name that
-     * does not resolve could be that of this machine.
+     * Returns the address of this instance as the list spells it, if it is listed or removed. Without {@link #self},
+     * blocks while a name that does not resolve could be that of this machine.
      *
      * @throws IOException if the thread is interrupted, if several addresses belong to this machine, or if its name
      *     leads to several instances
      */
     public Optional<String> findSelf() throws IOException {
         List<String> all = Stream.concat(listed.stream(), removed.stream()).toList();
-        return self == null ? OwnAddress.find(all, listed) : Optional.of(self).filter(all::contains);
+        String own = self;
+        return own == null
+                ? OwnAddress.find(all, listed)
+                : all.stream().filter(address -> Addresses.same(address, own)).findAny();
+    }
+
+    /**
+     * Returns the address of the member whose place this instance has. An instance outside the list is a plain client
+     * only if the result is empty. Blocks for lookups of names, and for one connection.
+     *
+     * <p>Without {@link #self}, the result is the address of this machine. With it, the result is one of these:
+     *
+     * <ul>
+     *   <li>an address with the same port, and any name or IP address of the same host,
+     *   <li>the only address on this machine, if no process listens at it.
+     * </ul>
+     *
+     * @param members the addresses that a group has stored
+     * @throws IOException if {@link #self} is not set, in the same cases as for {@link #findSelf}
+     */
+    public Optional<String> findSelfAmong(Collection<String> members) throws IOException {
+        List<String> all =
+                Addresses.setOf(requireNonNull(members, "members").stream()
+                                .map(PeerSettings::normalized)
+                                .toList())
+                        .stream()
+                        .toList();
+        return self == null ? OwnAddress.find(all, Set.of()) : OwnAddress.findAlias(self, all);
     }
 
     private static SortedSet<String> checked(Collection<String> addresses) {
-        SortedSet<String> all = new TreeSet<>();
+        SortedSet<String> all = new TreeSet<>(Addresses.ORDER);
         for (String address : requireNonNull(addresses, "addresses")) {
             if (!all.add(checked(requireNonNull(address, "addresses contains null"))) || all.size() > MAX_ADDRESSES) {
                 throw new IllegalArgumentException(
@@ -109,7 +139,10 @@ public final class MemberList {
     private static String checked(String address) {
         String text = PeerSettings.normalized(address.strip());
         InetSocketAddress parsed = AddressText.parse(text);
-        if (parsed == null || !canExist(parsed) || text.matches("(0\\.0\\.0\\.0|\\[[0:]+]):.*|.*[,;].*|.{262,}")) {
+        if (parsed == null
+                || !canExist(parsed)
+                || AddressText.isWildcard(parsed.getHostString())
+                || text.matches(".*[,;].*|.{262,}")) {
             throw new IllegalArgumentException("Other instances cannot connect to \"" + address
                     + "\". Write one host and port in each address, as in 10.0.0.1:7000");
         }

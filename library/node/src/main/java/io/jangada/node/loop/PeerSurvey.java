@@ -1,6 +1,7 @@
 package io.jangada.node.loop;
 
 import io.jangada.api.ReadLevel;
+import io.jangada.api.internal.Addresses;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.membership.Lineage;
@@ -19,6 +20,7 @@ import io.jangada.node.bootstrap.BootstrapRules.Decision;
 import io.jangada.node.bootstrap.Copies;
 import io.jangada.node.bootstrap.InstanceLife;
 import io.jangada.node.bootstrap.InstanceReport;
+import io.jangada.node.bootstrap.InstanceSettings;
 import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.node.bootstrap.InstanceState;
 import io.jangada.node.bootstrap.SplitBrain;
@@ -37,6 +39,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +60,9 @@ final class PeerSurvey {
     /** A rival that has not reached this instance by this time after the start counts as a stranger. */
     private static final long RIVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+    /** A custom transport may never end a question, for example one to an older release. */
+    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private static final long CLAIM_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final int MAX_TEXT = 4_000;
 
@@ -70,11 +76,12 @@ final class PeerSurvey {
     private final long startNanos;
 
     /** The members of each group that has a member at this address. The list of this instance may be outdated. */
-    private final Set<String> claimants = new TreeSet<>();
+    private final Set<String> claimants = new TreeSet<>(Addresses.ORDER);
 
     /** The end of claims that only a stranger may have made. After a mutual contact, they have none. */
     private long claimedUntilNanos = Long.MIN_VALUE;
 
+    private InstanceSettings settings;
     private MembershipAt request = InstanceReport.NO_REQUEST;
 
     /** The membership under which a node without a list has nothing to ask. */
@@ -85,6 +92,13 @@ final class PeerSurvey {
 
     private String createdFile = "";
     private boolean busy;
+
+    /** True if the program has asked the group to store a new address for this node. */
+    private boolean announced;
+
+    /** The questions of the open round. They fail at {@link #nextNanos}. */
+    private List<CompletableFuture<InstanceReport>> open = List.of();
+
     private int rounds;
     private long nextNanos;
 
@@ -95,6 +109,8 @@ final class PeerSurvey {
         this.run = run;
         this.startNanos = loop.clock.nanoTime();
         this.nextNanos = startNanos;
+        this.settings = setup.settings();
+        this.settings = settings.spelledAsIn(report());
         this.life = new InstanceLife(report(), setup.hosted());
         this.questions = new PeerQuestions(this, loop);
         if (marks.has(Mark.REPLACED)) {
@@ -112,7 +128,7 @@ final class PeerSurvey {
         Membership members = InstanceReport.withAddresses(
                 log.members(), (node, text) -> setup.reader().apply(text));
         return new InstanceReport(
-                setup.settings(),
+                settings,
                 status.self(),
                 loop.initialConfig.raft().options().incarnation(),
                 new Lineage(log.stage(), new MembershipAt(log.latest().index(), members)),
@@ -130,6 +146,10 @@ final class PeerSurvey {
     long check(long nowNanos) {
         RaftStatus status = loop.raftStatus();
         ledAtNanos = status.leader().isNone() ? ledAtNanos : nowNanos;
+        if (!open.isEmpty() && nowNanos - nextNanos >= 0) {
+            open.forEach(answer -> answer.completeExceptionally(new TimeoutException("no answer in time")));
+            open = List.of();
+        }
         if (life.isFinal() || !(asksAll() || hasDoubts(status, nowNanos))) {
             return Long.MAX_VALUE;
         } else if (!busy && nowNanos - nextNanos >= 0) {
@@ -140,7 +160,22 @@ final class PeerSurvey {
             doubts.addAll(asksAll() ? own.addresses() : own.addresses(unheard(nowNanos)::contains));
             ask(own, doubts);
         }
-        return busy ? Long.MAX_VALUE : nextNanos;
+        return busy && open.isEmpty() ? Long.MAX_VALUE : nextNanos;
+    }
+
+    /**
+     * Takes a new address for this node as the confirmation of its move. The next round still looks for an original.
+     */
+    void requested(MembershipChange change) {
+        for (MembershipStep step : change.steps()) {
+            if (step instanceof MembershipStep.Describe describe && !life.may(InstanceState.May.SEND)) {
+                InstanceReport own = report();
+                String address = setup.reader().apply(describe.info().address());
+                announced |=
+                        step.node().equals(own.id()) && !own.membersAt(address).contains(own.id());
+                nextNanos = announced && !busy ? loop.clock.nanoTime() : nextNanos;
+            }
+        }
     }
 
     private boolean asksAll() {
@@ -214,15 +249,19 @@ final class PeerSurvey {
         } else if (doubts.isEmpty()) {
             complete = loop.raftStatus().membership();
         }
-        return life.isStarting() || (!own.leader().isNone() && own.lineage().hasEvidence()) ? doubts : new TreeSet<>();
+        return life.isStarting() || (!own.leader().isNone() && own.lineage().hasEvidence())
+                ? doubts
+                : Addresses.setOf(Set.of());
     }
 
     private void ask(InstanceReport own, SortedSet<String> addresses) {
         request = InstanceReport.NO_REQUEST;
         busy = !addresses.isEmpty() || life.isStarting();
         if (busy) {
-            SortedMap<String, CompletableFuture<InstanceReport>> answers = new TreeMap<>();
+            SortedMap<String, CompletableFuture<InstanceReport>> answers = new TreeMap<>(Addresses.ORDER);
             addresses.forEach(address -> answers.put(address, questions.ask(address, own)));
+            open = List.copyOf(answers.values());
+            nextNanos = loop.clock.nanoTime() + ROUND_NANOS;
             afterwards(
                     CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new)),
                     () -> endRound(answers));
@@ -251,11 +290,13 @@ final class PeerSurvey {
                 answers.put(address, other);
                 rules.answered(address, other);
                 recordClaim(own, other);
+                settings = own.lineage().isEmpty() ? settings.spelledAsIn(other) : settings;
             } catch (CompletionException e) {
                 rules.failed(address, String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
             }
         });
         busy = false;
+        open = List.of();
         long nowNanos = loop.clock.nanoTime();
         // Settings often name a former member, so a node without a list asks less and less often.
         rounds = own.settings().listed() || life.isStarting() ? 0 : Math.min(rounds + 1, setup.hosted() ? 7 : 3);
@@ -271,8 +312,10 @@ final class PeerSurvey {
             return;
         } else if (!own.settings().listed()
                 && !life.may(InstanceState.May.SEND)
+                && !announced
                 && Copies.lacksConfirmation(own, answers.values(), life.isAt(InstanceState.IN_DOUBT))) {
-            life.doubted(BootstrapRules.confirmationOfMove(own, own) + ", or change its address in the group");
+            life.doubted(BootstrapRules.confirmationOfMove(own, own)
+                    + ", or change its address in the group (MembershipStep.Describe)");
         } else if (!own.settings().listed() || life.isAt(InstanceState.CHECKING)) {
             life.confirmed();
         }
