@@ -119,8 +119,7 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
 
     @Override
     public void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
-        long lastIndex = status().raft().leads() ? status().raft().lastIndex() : Long.MAX_VALUE;
-        Restore.run(node, PortableSnapshot.asBackup(exported, group().orElse(GroupId.FIRST), lastIndex), timeout);
+        Restore.run(node, PortableSnapshot.asBackup(exported, group().orElse(GroupId.FIRST)), timeout);
     }
 
     /** Starts the leadership transfer of {@link #close}, so that the transfers of many nodes overlap. */

@@ -262,8 +262,9 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
      *   <li>If the call fails, the state is unchanged, now and after any restart. The only exception is an
      *       {@link io.jangada.api.error.OutcomeUnknownException}: then either all members keep the previous state, or
      *       all get the new one.
-     *   <li>The membership is unchanged. Log indexes continue, whatever the index of the backup is. If the state uses
-     *       indexes as ids, and the backup is from a longer log, start a new group from it instead.
+     *   <li>The membership is unchanged. Log indexes continue, whatever the index of the backup is. If the backup is up
+     *       to a million entries ahead, the leader first appends empty entries, so that later commands get higher
+     *       indexes than all in the backup. Further ahead, it logs a warning.
      *   <li>The log of each member holds the whole backup until the member has applied it.
      * </ul>
      *

@@ -209,23 +209,7 @@ public final class PortableSnapshot {
 
     /** Returns a backup as {@link #asBackup(InputStream)} does, which logs a warning if it names another group. */
     public static Backup asBackup(InputStream exported, GroupId target) {
-        return asBackup(exported, target, Long.MAX_VALUE);
-    }
-
-    /**
-     * Returns a backup as {@link #asBackup(InputStream, GroupId)} does, which also logs a warning if it was taken after
-     * the last index of the target.
-     */
-    public static Backup asBackup(InputStream exported, GroupId target, long lastIndex) {
         return asBackup(exported, header -> {
-            if (header.meta.index() > lastIndex) {
-                LOG.warn(
-                        "group {} restores a backup of index {}, but continues after its own index {}. If the state"
-                                + " uses indexes as ids, they repeat: start a new group with initialState instead",
-                        target,
-                        header.meta.index(),
-                        lastIndex);
-            }
             if (header.namesOtherGroup(target)) {
                 LOG.warn(
                         "group {} restores the backup of another group. If that is a mistake, restore its own", target);
@@ -237,12 +221,19 @@ public final class PortableSnapshot {
         requireNonNull(exported, "exported");
         return new Backup() {
             private @Nullable Backup content;
+            private long index;
+
+            @Override
+            public long index() {
+                return index;
+            }
 
             @Override
             public @Nullable Piece next(int maxBytes) throws IOException {
                 if (content == null) {
                     PortableSnapshot header = open(exported);
                     opened.accept(header);
+                    index = header.meta().index();
                     content = new ExportedContent(header.meta(), exported);
                 }
                 return content.next(maxBytes);

@@ -19,6 +19,11 @@ public interface Backup {
     @Nullable
     Piece next(int maxBytes) throws IOException;
 
+    /** Returns the log index at which the state was saved, or 0 if it is unknown. Valid after the first piece. */
+    default long index() {
+        return 0;
+    }
+
     /** Consecutive bytes of the stream or of one file. */
     final class Piece {
         /** The length of the longest {@linkplain io.jangada.api.StateFile#name name of a file}. */

@@ -326,6 +326,11 @@ final class Leader extends ActiveRole {
     }
 
     @Override
+    public void onFillLog(Event.FillLog event) {
+        restore.fill(event.lastIndex());
+    }
+
+    @Override
     public void onAppendRestore(Event.AppendRestore event) {
         restore.append(event);
     }

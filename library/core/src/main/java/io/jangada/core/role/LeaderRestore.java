@@ -30,6 +30,15 @@ final class LeaderRestore {
         }
     }
 
+    void fill(long lastIndex) {
+        if (proposals.isReserved() && context.disk.space().isAmple()) {
+            while (context.log.lastIndex() < lastIndex) {
+                proposals.append(Entry.noOp(context.log.lastIndex() + 1, context.term()));
+            }
+            replicator.sendToAll(context.now(), context.out());
+        }
+    }
+
     void append(Event.AppendRestore event) {
         if (proposals.isReserved() && context.disk.space().isAmple()) {
             appended = true;

@@ -275,6 +275,14 @@ public sealed interface Event {
         }
     }
 
+    /** Requests no-op entries up to this index. Has no effect unless the log is reserved and the disk has space. */
+    record FillLog(long lastIndex) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onFillLog(this);
+        }
+    }
+
     /** Requests an entry of a restore. Has no effect unless the log is reserved and the disk has enough space. */
     final class AppendRestore implements Event {
         private final byte[] payload;

@@ -41,6 +41,8 @@ public interface EventHandler {
 
     default void onReserve(Event.Reserve event) {}
 
+    default void onFillLog(Event.FillLog event) {}
+
     default void onAppendRestore(Event.AppendRestore event) {}
 
     default void onReconfigure(Event.Reconfigure event) {}

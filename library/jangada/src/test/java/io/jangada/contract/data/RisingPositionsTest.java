@@ -149,14 +149,24 @@ class RisingPositionsTest {
         assertThat(order(node)).hasSize(6).anyMatch(number -> number > last.index());
     }
 
-    @Test
-    void aBackupFromALongerLogCausesAWarning() throws Exception {
+    @ParameterizedTest
+    @ValueSource(longs = {70, 20_000})
+    void aRunningGroupContinuesAfterABackupFromALongerLog(long index) throws Exception {
         RaftNode<String> node = startAlone("new", false);
         order(node);
-        PortableSnapshot.write(StateSnapshot.of(new byte[0]), new LogPosition(987_654, 1), backup);
-        try (NodeLog log = new NodeLog(PortableSnapshot.class.getName())) {
+        PortableSnapshot.write(StateSnapshot.of(("68 " + index).getBytes(UTF_8)), new LogPosition(index, 1), backup);
+        restore(node, backup);
+        assertThat(order(node)).hasSize(3).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aBackupFromAMuchLongerLogCausesAWarning() throws Exception {
+        RaftNode<String> node = startAlone("new", false);
+        order(node);
+        PortableSnapshot.write(StateSnapshot.of(new byte[0]), new LogPosition(987_654_321, 1), backup);
+        try (NodeLog log = new NodeLog("io.jangada")) {
             restore(node, backup);
-            assertThat(log.with("987654")).singleElement().asString().contains("initialState");
+            assertThat(log.with("987654321")).singleElement().asString().contains("initialState");
         }
     }
 

@@ -45,11 +45,16 @@ final class RestoreSteps {
     /** The interval at which an open restore looks at the progress of the applier and at an interrupt. */
     private static final long POLL_NANOS = 10_000_000;
 
+    /** The longest run of no-ops before a backup from a longer log. It takes seconds, which callers can wait. */
+    private static final long MAX_FILL = 1_000_000;
+
+    private static final int FILL_BATCH = 4096;
     private static final int MAX_PIECE_BYTES = 256 << 10;
     private static final int MIN_PIECE_BYTES = 32;
 
     private enum Step {
         RESERVE("waited for its start"),
+        FILL("filled its log up to the index of the backup"),
         SAVE("took a snapshot of the current state"),
         SEND("read the backup and sent it to a majority"),
         TRY("tested the backup with its state machine"),
@@ -177,6 +182,7 @@ final class RestoreSteps {
     private boolean advance() {
         return switch (step) {
             case RESERVE -> reserve();
+            case FILL -> fill();
             case SAVE -> save();
             case SEND -> send();
             case TRY -> decide();
@@ -187,7 +193,7 @@ final class RestoreSteps {
     private boolean reserve() {
         loop.step(new Event.Reserve(true));
         readPiece();
-        step = Step.SAVE;
+        step = Step.FILL;
         return true;
     }
 
@@ -198,17 +204,37 @@ final class RestoreSteps {
         }
     }
 
+    /** Passes the index of the backup, because its state can use indexes as ids. */
+    private boolean fill() {
+        lastIndex = loop.raftStatus().lastIndex();
+        // A stream that is no backup fails at its first piece, and then costs no snapshot.
+        if (!piece.isDone() || applier.appliedIndex() < lastIndex) {
+            return false;
+        }
+        if (piece.join().isEmpty()) {
+            throw new CompletionException(new IllegalArgumentException("backup has no piece; it needs at least one"));
+        }
+        long missing = request.backup.index() - lastIndex;
+        if (missing > MAX_FILL) {
+            LOG.warn(
+                    inGroup("the backup has the index {}, but the log continues after {}. If the state uses indexes"
+                            + " as ids, they repeat: start a new group with initialState instead"),
+                    request.backup.index(),
+                    lastIndex);
+        } else if (missing > 0) {
+            append(new Event.FillLog(lastIndex + Math.min(missing, FILL_BATCH)));
+            return true;
+        }
+        step = Step.SAVE;
+        return true;
+    }
+
     /** Takes the snapshot that undoes the trial. It must end directly before the first piece. */
     private boolean save() {
         lastIndex = loop.raftStatus().lastIndex();
         if (wayBack == null) {
-            // A stream that is no backup fails at its first piece, and then costs no snapshot.
-            if (!piece.isDone() || applier.appliedIndex() < lastIndex) {
+            if (applier.appliedIndex() < lastIndex) {
                 return false;
-            }
-            if (piece.join().isEmpty()) {
-                throw new CompletionException(
-                        new IllegalArgumentException("backup has no piece; it needs at least one"));
             }
             wayBack = applier.trigger.request();
         }
@@ -237,7 +263,7 @@ final class RestoreSteps {
         }
         Optional<Backup.Piece> next = piece.join();
         if (next.isPresent()) {
-            append(LoggedBackup.encode(next.get()));
+            append(new Event.AppendRestore(LoggedBackup.encode(next.get())));
             readPiece();
             return true;
         }
@@ -256,22 +282,22 @@ final class RestoreSteps {
         }
         verdict.join();
         step = Step.COMMIT;
-        append(LoggedBackup.decision(firstIndex));
+        append(new Event.AppendRestore(LoggedBackup.decision(firstIndex)));
         return true;
     }
 
-    private void append(byte[] payload) {
+    private void append(Event entries) {
         if (loop.raftStatus().lastIndex() != lastIndex) {
             throw new CompletionException(failed("the leader had to append another entry. Retry", null));
         }
-        loop.step(new Event.AppendRestore(payload));
+        loop.step(entries);
         if (loop.raftStatus().lastIndex() == lastIndex) {
             throw new CompletionException(new OverloadedException(
                     OverloadedException.Limit.SPACE,
                     "Cannot restore the backup: the disk of the leader is nearly full, and its log must hold the whole"
                             + " backup. Free space there. The state of the group is unchanged"));
         }
-        lastIndex++;
+        lastIndex = loop.raftStatus().lastIndex();
     }
 
     /** Lets the leader accept commands and the next restore. This precedes the end of the future. */

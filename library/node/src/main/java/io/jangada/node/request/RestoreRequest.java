@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 public final class RestoreRequest {
     public final RequestFuture<Long> future = new RequestFuture<>();
     public final long deadlineNanos;
-    private final Backup backup;
+    public final Backup backup;
     private final Executor reader;
     private volatile boolean interrupted;
 

@@ -18,6 +18,7 @@ import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.testkit.check.RestorePromises;
+import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.history.HistoryRecorder;
 import io.jangada.testkit.history.RegisterModel;
 import io.jangada.testkit.history.RegisterModel.Op;
@@ -127,6 +128,10 @@ public final class SimRestores {
         result.whenComplete((index, failure) -> {
             source.ended = true;
             if (failure == null) {
+                if (index <= source.index) {
+                    String text = "a backup of index " + source.index + " is restored at index " + index;
+                    world.checks().report(new SafetyViolation("RestorePromises", text));
+                }
                 succeeded(call, index, writes);
                 world.stats().deed(Deed.FOREIGN_SESSION_RESTORED, foreign ? 1 : 0);
             } else {
@@ -214,6 +219,9 @@ public final class SimRestores {
         /** The earliest time of the last read. Sometimes it is so late that the deadline hits the decision. */
         private final long lastReadNanos;
 
+        /** The index that the backup claims. Some exceed the log, as those of other groups do. */
+        private final long index;
+
         private boolean ended;
         private boolean addsByte;
         private String lastFile = "";
@@ -222,6 +230,7 @@ public final class SimRestores {
             this.process = process;
             this.call = call;
             int at = chance.below(exported.length);
+            this.index = at % 4 == 0 ? process.node().status().raft().lastIndex() + at % 64 : 0;
             if (defect == Defect.CHANGED_BIT) {
                 exported[at] ^= (byte) (1 << chance.below(8));
             }
@@ -235,6 +244,11 @@ public final class SimRestores {
             boolean late =
                     timeout.toNanos() < 2 * world.plan().timing().electionTimeoutMaxNanos() && chance.chance(0.5);
             this.lastReadNanos = late ? world.scheduler().now() + timeout.toNanos() - leftNanos : 0;
+        }
+
+        @Override
+        public long index() {
+            return index;
         }
 
         @Override
