@@ -158,6 +158,11 @@ public final class Raft {
         return roles.fetch(index, nowNanos, effects);
     }
 
+    /** Returns the messages with which a leader announces its commit index before it stops. Empty for other roles. */
+    public List<Message> lastMessages() {
+        return roles.lastMessages();
+    }
+
     /** Returns the weight of the entries in memory. */
     public long bytesInMemory() {
         return roles.log().bytesInMemory();

@@ -4,6 +4,7 @@ import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Recovered;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.membership.MembershipLog;
+import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Damage;
@@ -122,6 +123,16 @@ public final class Roles {
     /** See {@link EntryFetch}. */
     public List<Entry> fetch(long index, long nowNanos, Effects effects) {
         return context.fetch.poll(index, nowNanos, effects);
+    }
+
+    /** Unlike a commit notice, an empty append also reaches a follower whose acknowledgement is in flight. */
+    public List<Message> lastMessages() {
+        long commit = context.log.commitIndex();
+        return context.others().stream()
+                .filter(peer -> name() == RoleName.LEADER)
+                .<Message>map(peer -> new AppendRequest(
+                        context.self(), peer, context.term(), commit, context.log.termAt(commit), List.of(), commit))
+                .toList();
     }
 
     /** See {@link Replicas}. */

@@ -82,7 +82,7 @@ public final class Applier<R> extends SignalledWorker {
         super("apply");
         this.skips = skips;
         skips.resume(start);
-        skips.survey.measureWith(this::appliedIndex);
+        skips.survey.connect(this::appliedIndex, this::wake);
         this.commands = new CommandChecks(stateMachine, ports.storage(), start, inbox, skips.marks);
         this.ports = ports;
         this.inbox = inbox;
@@ -213,6 +213,7 @@ public final class Applier<R> extends SignalledWorker {
                 }
                 applyCommits();
             }
+            applyCommits(); // A wait before a skipped command can end without new entries.
             retryUnreadable();
             if (restorer.isOpen() && unreadable == null) {
                 runTrial();
@@ -232,6 +233,7 @@ public final class Applier<R> extends SignalledWorker {
         } catch (Throwable e) {
             String what = machine.describeFailure(e, lastIndex + 1);
             failure = new Failure(what, e);
+            skips.stopped = true;
             inbox.failed(what, e);
             failAll(failure::toException);
         }
@@ -380,7 +382,7 @@ public final class Applier<R> extends SignalledWorker {
         } else if (lastIndex - appliedIndex >= BATCH_ENTRIES
                 || batchBytes >= BATCH_BYTES
                 || requests.isDeliveryDue()
-                || skips.isolatesCommands()) {
+                || skips.isolates(lastIndex)) {
             endBatch();
         }
     }
@@ -411,6 +413,7 @@ public final class Applier<R> extends SignalledWorker {
             if (!restoring && !commands.isInDoubt() && machine.endBatch(lastIndex, lastTerm)) {
                 inbox.wake();
             }
+            skips.failures.applied(lastIndex);
             failReplaced();
             commands.reportRefusals(lastIndex);
             timer.batchEnded(lastIndex - appliedIndex, lastIndex);

@@ -74,7 +74,8 @@ public final class CallWatchdog {
             applier.deliverSoon();
             Seen previous = seen.get(call.thread());
             boolean blocks = previous != null && previous.call().equals(call);
-            advice = blocks ? applier.machine.adviceFor(call) : "";
+            boolean reports = previous != null && nowNanos - previous.sinceNanos() >= previous.reportAfterNanos();
+            advice = blocks && reports ? applier.machine.blockedIn(call) : "";
             // The applier waits during a search, so a search in each check would slow it down.
             // Only the second check in a row shows whether one call blocks or many are slow.
             if (blocks || (previous != null && nowNanos - nextSearchNanos >= 0)) {

@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A node with the setting waits before the command until a <em>skip record</em> for it is committed.
- *       {@link SkipSurvey} appends that record.
+ *       {@link SkipSurvey} appends that record if all members have {@linkplain FailedCommands failed} at the command. A
+ *       node without such a failure may have acknowledged it in an earlier run, so it tries it first.
  *   <li>A node that reaches a record without having skipped its command stops. So do releases without this class.
  *   <li>No batch ends between the command and its record. So a stored state in that range has applied the command,
  *       unless a file in the data folder records the skip. A state machine can store its state in each apply.
@@ -49,6 +51,7 @@ public final class EntrySkips {
     private final long lastAtStart;
     final SkipSurvey survey;
     final FolderMarks marks;
+    final FailedCommands failures;
     private final Set<String> codes = new LinkedHashSet<>();
     /** The indexes of the skipped commands whose records are not applied yet. */
     private final Set<Long> skipped = new HashSet<>();
@@ -56,11 +59,20 @@ public final class EntrySkips {
     /** The index of the command before which this node waits; 0 if there is none. */
     private long waitingAt;
 
+    private boolean hasFailedThere;
+
+    /** The index of the latest command that this node tries although the setting names it. */
+    private long triedIndex;
+
+    /** True if the applier has stopped. */
+    public volatile boolean stopped;
+
     private long searchedTo;
     private long searchedTerm;
 
     public EntrySkips(GroupId group, Stores ports, SkipSurvey survey, FolderMarks marks) {
         this.marks = marks;
+        this.failures = new FailedCommands(marks);
         this.group = group;
         this.log = ports.log();
         this.lastAtStart = ports.storage().recovered().lastIndex();
@@ -73,6 +85,7 @@ public final class EntrySkips {
         SnapshotMeta snapshot = start.recovered().snapshot();
         long saved = snapshot == null ? 0 : snapshot.index();
         long stored = start.stateMachineIndex();
+        failures.applied(Math.max(saved, stored));
         for (String name : marks.atStart()) {
             Matcher mark = MARK.matcher(name);
             if (!mark.matches()) {
@@ -83,8 +96,8 @@ public final class EntrySkips {
             // A snapshot between the two entries is from a member that has applied the command.
             if (stored > 0 && stored < record && (saved >= record || (saved < command && command <= stored))) {
                 skipped.add(command);
-            } else if (!marks.write(name, false)) {
-                throw new IllegalStateException("Cannot delete " + marks.describe(name) + ". Check the disk");
+            } else {
+                marks.delete(name);
             }
         }
     }
@@ -92,7 +105,7 @@ public final class EntrySkips {
     /** Adds codes, separated by commas. Call it before the node runs. */
     public void add(String setting) {
         for (String code : setting.split("[,\\s]+")) {
-            if (code.matches(FIND + "|[0-9a-f]+-\\d+-\\d+-[0-9a-f]{8}")) {
+            if (code.matches(FIND + "|[0-9a-f]+-\\d+-\\d+-[0-9a-f]{8}(-[0-9a-f]+)?")) {
                 codes.add(code);
             } else if (!code.isEmpty()) {
                 throw new IllegalArgumentException("skipEntries contains \"" + code
@@ -108,29 +121,40 @@ public final class EntrySkips {
                 + HexFormat.of().toHexDigits((int) checksum.getValue());
     }
 
-    /** Returns how to skip a command, or how to find it if it is null. Thread-safe. */
-    String advice(@Nullable Entry command) {
-        return (command == null
-                        ? "To find the command and skip it, restart this node"
-                        : "To skip the entry instead, restart all members")
-                + " with the Java option -D" + PROPERTY + "=" + settingWith(command == null ? FIND : codeOf(command));
+    /** Without a data folder, the setting itself records the failure, with the id of this node. */
+    private String ownCodeOf(Entry command) {
+        return codeOf(command) + "-" + survey.self;
     }
 
-    /** Returns whether each command needs a batch of its own, so that a failure identifies it. */
-    boolean isolatesCommands() {
-        return !codes.isEmpty() && codes.contains(FIND);
+    /** Records a failure at a command, and returns how to skip it, or how to find it if it is null. Thread-safe. */
+    String failedAt(@Nullable Entry command, Executor writer) {
+        String option = " restart all members with the Java option -D" + PROPERTY + "=";
+        if (command == null) {
+            return "To find the command and skip it," + option + settingWith(FIND);
+        }
+        String code = codeOf(command);
+        writer.execute(() -> failures.add(command.index(), code));
+        return "If all members fail at this entry, you can skip it instead:" + option
+                + (marks.hasFolder() ? settingWith(code) : settingWith(code, ownCodeOf(command)));
+    }
+
+    /** Returns whether this entry must end its batch, so that a failure identifies it. */
+    boolean isolates(long index) {
+        return !codes.isEmpty() && (codes.contains(FIND) || index == triedIndex);
     }
 
     /** Returns whether the setting names this entry, and its record has not been found. */
     boolean needsRecord(Entry entry) {
         return !codes.isEmpty()
                 && entry.type() != EntryType.RESTORE
+                && entry.index() != triedIndex
                 && !skipped.contains(entry.index())
                 && codes.contains(codeOf(entry));
     }
 
     void waitAt(Entry command) {
         waitingAt = command.index();
+        hasFailedThere = failures.contains(codeOf(command)) || codes.contains(ownCodeOf(command));
         searchedTo = command.index();
         searchedTerm = command.term();
     }
@@ -156,7 +180,11 @@ public final class EntrySkips {
             }
             searchDisk(commit.toIndex());
         }
-        survey.waitAt(waitingAt, searchedTerm, recordFor(waitingAt));
+        if (waits() && !hasFailedThere && survey.isWantedByMajority(waitingAt)) {
+            triedIndex = waitingAt;
+            waitingAt = 0;
+        }
+        survey.waitAt(waitingAt, hasFailedThere, searchedTerm, recordFor(waitingAt));
         return !waits();
     }
 
@@ -178,6 +206,7 @@ public final class EntrySkips {
                 LOG.warn(inGroup("skipping the command at index {}, as entry {} decides"), waitingAt, searchedTo);
                 marks.write("SKIPPED-" + waitingAt + "-" + searchedTo, true);
                 skipped.add(waitingAt);
+                failures.skipped(waitingAt);
                 waitingAt = 0;
             }
         }
@@ -217,9 +246,9 @@ public final class EntrySkips {
         return found.isEmpty() ? " of the other members" : "=" + settingWith(codeOf(found.get(0)));
     }
 
-    private String settingWith(String code) {
+    private String settingWith(String... added) {
         Set<String> next = new LinkedHashSet<>(codes);
-        next.add(code);
+        next.addAll(List.of(added));
         return String.join(",", next);
     }
 
@@ -249,7 +278,7 @@ public final class EntrySkips {
         if (isOpen()) {
             skipped.clear();
             waitingAt = 0;
-            survey.waitAt(0, 0, recordFor(0));
+            survey.waitAt(0, false, 0, recordFor(0));
         }
     }
 }

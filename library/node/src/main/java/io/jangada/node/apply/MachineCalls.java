@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 final class MachineCalls<R> {
     private static final Logger LOG = LoggerFactory.getLogger(MachineCalls.class);
+    private static final String RESTART_FIRST =
+            "First restart only this node: that suffices after a temporary cause, such as an I/O error.";
 
     private final StateMachine<R> stateMachine;
 
@@ -84,11 +86,14 @@ final class MachineCalls<R> {
     }
 
     /**
-     * Returns how to skip the command in a call that blocks, or "". Only for a thread that has borrowed the applier.
+     * Records a call that blocks as a failure, and returns how to skip its command, or "". Only for a thread that has
+     * borrowed the applier.
      */
-    String adviceFor(UserCalls.Call call) {
-        boolean single = call.what().equals("StateMachine.apply") || skips.isolatesCommands();
-        return call.what().contains("StateMachine.apply") ? " " + skips.advice(single ? lastCommand : null) + "." : "";
+    String blockedIn(UserCalls.Call call) {
+        boolean single = call.what().equals("StateMachine.apply") || batchCommands == 1;
+        return call.what().contains("StateMachine.apply")
+                ? " " + skips.failedAt(single ? lastCommand : null, skips.marks.worker) + "."
+                : "";
     }
 
     /** Returns whether commands wait for the rest of their batch. */
@@ -179,10 +184,10 @@ final class MachineCalls<R> {
     }
 
     private void failed(String how, @Nullable Entry command) {
-        failedCall = "the state machine " + how + ". The command is committed, so every node applies it, and again at"
-                + " each start. If later versions know the command, upgrade this node. Otherwise correct the state"
+        failedCall = "the state machine " + how + ". " + RESTART_FIRST + " The command is committed, so every node"
+                + " applies it, and again at each start. If later versions know the command, upgrade this node. Otherwise correct the state"
                 + " machine so that it returns a result for this command, the same on all nodes, and restart all"
-                + " nodes with it. " + skips.advice(command);
+                + " nodes with it. " + skips.failedAt(command, Runnable::run);
     }
 
     private void applyOther(Entry entry) {
@@ -213,8 +218,8 @@ final class MachineCalls<R> {
         try {
             call.run();
         } catch (Throwable e) {
-            failedCall = name + " threw an exception on entry " + entry.index() + ", so the state may be wrong."
-                    + " Correct the state machine, and restart the node. " + skips.advice(entry)
+            failedCall = name + " threw an exception on entry " + entry.index() + ", so the state may be wrong. "
+                    + RESTART_FIRST + " Otherwise correct the state machine. " + skips.failedAt(entry, Runnable::run)
                     + (entry.epochMillis().isPresent() ? ". Its timers then run at a later entry" : "");
             throw e;
         } finally {
@@ -230,11 +235,11 @@ final class MachineCalls<R> {
             stateMachine.batchApplied(index, term);
         } catch (Throwable e) {
             failedCall = "StateMachine.batchApplied or commit failed at index " + index + ", so the state may be wrong."
-                    + " Remove the cause, and restart the node"
+                    + " Remove the cause, and restart only this node"
                     + (batchCommands == 0
                             ? ""
-                            : ". If all members fail, a command may be the cause. "
-                                    + skips.advice(batchCommands == 1 ? lastCommand : null));
+                            : ". If it fails again, a command may be the cause. "
+                                    + skips.failedAt(batchCommands == 1 ? lastCommand : null, Runnable::run));
             throw e;
         } finally {
             calls.end();

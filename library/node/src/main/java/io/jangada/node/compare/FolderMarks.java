@@ -40,7 +40,7 @@ public final class FolderMarks {
 
     private final Set<Mark> marks = EnumSet.noneOf(Mark.class);
     private final @Nullable MarkFolder folder;
-    private final Executor worker;
+    public final Executor worker;
     private final Inbox<?> inbox;
     private final List<String> atStart;
 
@@ -93,6 +93,17 @@ public final class FolderMarks {
             LOG.warn(inGroup("cannot change {}, so a restart undoes that. Check the disk"), describe(name), e);
             return false;
         }
+    }
+
+    /** Deletes a file that must not be there at the next start. Thread-safe. */
+    public void delete(String name) {
+        if (!write(name, false)) {
+            throw new IllegalStateException("Cannot delete " + describe(name) + ". Check the disk");
+        }
+    }
+
+    public boolean hasFolder() {
+        return folder != null;
     }
 
     /** Runs an action on the loop after the earlier changes are written. */

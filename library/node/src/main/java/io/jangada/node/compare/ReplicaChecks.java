@@ -65,7 +65,7 @@ public final class ReplicaChecks {
         long firstId = new SplittableRandom(seed).nextLong() >>> 2;
         this.comparisons = new ComparisonRounds(raft.status().self(), local, parts, firstId);
         this.versions = new VersionSurvey(local.version, firstId);
-        this.skips = new SkipSurvey(parts.inbox);
+        this.skips = new SkipSurvey(raft.status().self(), parts.inbox);
         this.clocks = new ClockSurvey(parts.clock, parts.inbox, firstId);
     }
 

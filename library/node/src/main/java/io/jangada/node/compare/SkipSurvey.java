@@ -13,29 +13,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a leader that waits before a command append the record that skips it. A majority of the voters with a state must
- * wait there too, and no member that answers may have applied it. So the setting of a minority stops no other member.
- * Only for the thread of the loop, except for {@link #waitAt}.
+ * Lets a leader that waits before a command append the record that skips it. Each member with a state must wait there
+ * after a failure of its own. No timeout replaces an answer, because a silent member may have acknowledged the command.
+ * Only for the thread of the loop, except for the methods of the applier.
  */
 public final class SkipSurvey {
     private static final Logger LOG = LoggerFactory.getLogger(SkipSurvey.class);
     private static final long BEFORE = 0;
     private static final long WAITS = 1;
     private static final long APPLIED = 2;
+    private static final long FAILED = 3;
+    private static final int COUNTS_FAILURES = 1;
     private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private record Waiting(long index, long searchedTerm, Event append) {}
+    private record Waiting(long index, long answer, long searchedTerm, Event append) {}
 
+    public final NodeId self;
     private final Inbox<?> inbox;
     private final Map<NodeId, Long> answers = new TreeMap<>();
     private LongSupplier appliedIndex = () -> 0;
+    private Runnable wakeApplier = () -> {};
     private volatile @Nullable Waiting waiting;
+    private volatile long wantedIndex;
 
     /** The command and the term of the latest record that this node has appended. */
     private LogPosition recorded = new LogPosition(0, 0);
@@ -45,12 +51,19 @@ public final class SkipSurvey {
     private long roundEndNanos;
     private long warnAtNanos = Long.MIN_VALUE;
 
-    SkipSurvey(Inbox<?> inbox) {
+    SkipSurvey(NodeId self, Inbox<?> inbox) {
+        this.self = self;
         this.inbox = inbox;
     }
 
-    public void measureWith(LongSupplier applied) {
+    public void connect(LongSupplier applied, Runnable wake) {
         appliedIndex = applied;
+        wakeApplier = wake;
+    }
+
+    /** Returns whether a majority has waited before this command, so that it has not been skipped yet. Thread-safe. */
+    public boolean isWantedByMajority(long index) {
+        return wantedIndex == index;
     }
 
     /**
@@ -58,8 +71,9 @@ public final class SkipSurvey {
      *
      * @param searchedTerm the term of the last entry that it has searched for the record
      */
-    public void waitAt(long index, long searchedTerm, byte[] record) {
-        waiting = index == 0 ? null : new Waiting(index, searchedTerm, new Event.AppendRestore(record));
+    public void waitAt(long index, boolean hasFailed, long searchedTerm, byte[] record) {
+        long answer = hasFailed ? FAILED : WAITS;
+        waiting = index == 0 ? null : new Waiting(index, answer, searchedTerm, new Event.AppendRestore(record));
         inbox.wake();
     }
 
@@ -67,8 +81,9 @@ public final class SkipSurvey {
         Waiting own = waiting;
         if (notice.kind() == Kind.SKIP_QUERY) {
             long other = appliedIndex.getAsLong() >= notice.id() ? APPLIED : BEFORE;
-            turn.send(
-                    notice.from(), Kind.SKIP, notice.id(), 0, own != null && own.index == notice.id() ? WAITS : other);
+            long answer = own != null && own.index == notice.id() ? own.answer : other;
+            // A leader of release 0.6.0 skips without failures, unless a member reports the command as applied.
+            turn.send(notice.from(), Kind.SKIP, notice.id(), 0, notice.format() == COUNTS_FAILURES ? answer : APPLIED);
         } else if (notice.id() == askedIndex && turn.peers().contains(notice.from())) {
             answers.put(notice.from(), notice.value());
         }
@@ -81,37 +96,40 @@ public final class SkipSurvey {
             return Long.MAX_VALUE;
         }
         boolean ends = turn.nowNanos() >= roundEndNanos;
-        if (askedIndex == own.index && (ends || membersThat(WAITS).containsAll(turn.peers()))) {
+        if (askedIndex == own.index) {
             decide(own, turn, ends);
         }
         if (askedIndex != own.index || ends) {
             askedIndex = own.index;
             answers.clear();
-            answers.put(turn.self(), WAITS);
+            answers.put(self, own.answer);
             askAtNanos = turn.nowNanos();
             roundEndNanos = turn.nowNanos() + 2 * turn.electionNanos();
         }
         if (turn.nowNanos() >= askAtNanos) {
             askAtNanos = turn.retryAtNanos();
-            turn.peers().forEach(peer -> turn.send(peer, Kind.SKIP_QUERY, own.index, 0, 0));
+            turn.peers().forEach(peer -> turn.send(peer, Kind.SKIP_QUERY, own.index, COUNTS_FAILURES, 0));
         }
         return askAtNanos;
     }
 
-    private List<NodeId> membersThat(long answer) {
-        return answers.keySet().stream()
-                .filter(member -> answers.getOrDefault(member, BEFORE) == answer)
+    private List<NodeId> membersThat(LongPredicate answer, Turn turn) {
+        return Turn.withState(turn.members()).stream()
+                .filter(member -> answer.test(answers.getOrDefault(member, BEFORE)))
                 .toList();
     }
 
     private void decide(Waiting own, Turn turn, boolean warns) {
+        List<NodeId> wanting = membersThat(answer -> answer == WAITS || answer == FAILED, turn);
+        if (wantedIndex != own.index
+                && 2 * wanting.size() > Turn.withState(turn.members()).size()) {
+            wantedIndex = own.index;
+            wakeApplier.run();
+        }
         RaftStatus status = turn.raft().status();
         LogPosition attempt = new LogPosition(own.index, status.term());
-        List<NodeId> voters = Turn.withState(turn.members()).stream()
-                .filter(turn.members()::isVoter)
-                .toList();
-        boolean agreed = membersThat(APPLIED).isEmpty()
-                && 2 * membersThat(WAITS).stream().filter(voters::contains).count() > voters.size();
+        List<NodeId> missing = membersThat(answer -> answer != FAILED, turn);
+        boolean agreed = missing.isEmpty();
         // A second record would stop the members that have passed the first. So all earlier terms must be searched.
         boolean isFirst = own.searchedTerm == status.term() && !recorded.equals(attempt);
         if (agreed && isFirst && status.leads() && inbox.restore() == null) {
@@ -122,13 +140,15 @@ public final class SkipSurvey {
         } else if (warns && !agreed && turn.nowNanos() >= warnAtNanos) {
             warnAtNanos = turn.nowNanos() + WARNING_NANOS;
             LOG.warn(
-                    inGroup("node {} cannot skip the command at index {} yet: {} wait to skip it, and {} have"
-                            + " applied it. Restart all members with the same skipEntries, or remove that"
-                            + " setting and run code that applies the command"),
-                    turn.self(),
+                    inGroup("node {} cannot skip the command at index {} yet: {} do not wait there after a failure,"
+                            + " and {} have applied it. If a member has applied it, remove skipEntries and run code"
+                            + " that applies it. Otherwise restart these members with the same skipEntries and release"
+                            + " 0.7.0 or later, and once more if they fail. If one is lost, replace or remove it,"
+                            + " which can lose a command that only it has acknowledged"),
+                    self,
                     own.index,
-                    membersThat(WAITS),
-                    membersThat(APPLIED));
+                    missing,
+                    membersThat(answer -> answer == APPLIED, turn));
         }
     }
 }
