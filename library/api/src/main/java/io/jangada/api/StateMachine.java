@@ -223,7 +223,8 @@ public interface StateMachine<R extends @Nullable Object> {
 
     /**
      * Returns the format of {@link #stateForDigest}. Only members with equal formats are compared. The default is
-     * {@link #stateMachineVersion}. Called once, at the start.
+     * {@link #stateMachineVersion}, so the first member with a new version is ready without a comparison, and warns of
+     * that. Called once, at the start.
      */
     default int digestFormat() {
         return stateMachineVersion();

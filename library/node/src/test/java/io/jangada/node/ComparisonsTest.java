@@ -11,6 +11,7 @@ import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.NodeClosedException;
+import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
@@ -304,6 +305,22 @@ class ComparisonsTest {
         group.pass(100);
 
         assertThat(requireNonNull(status(2).divergence()).suspects()).isEqualTo(ids(3));
+    }
+
+    /** A custom transport can report all features for a peer of an earlier release, which ignores the notices. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void aPeerThatAnswersNoNoticeDelaysReadinessAndComparisonsOnlyForALimitedTime(long old) {
+        start(3, 0);
+        group.lost = message -> message.to().value() == old && ExtensionCodec.decode(message) instanceof StateNotice;
+        group.lost = group.lost.or(
+                message -> message.from().value() == old && ExtensionCodec.decode(message) instanceof StateNotice);
+        restart(3, 2);
+        for (int seconds = 0; seconds < 200 && !status(3).ready(); seconds++) {
+            group.pass(1_000);
+        }
+        assertThat(status(3).ready()).isTrue();
+        await(group.node(3).compareStates(Duration.ofDays(1)).handle((result, failure) -> true));
     }
 
     @Test

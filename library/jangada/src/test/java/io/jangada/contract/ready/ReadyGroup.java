@@ -102,10 +102,14 @@ final class ReadyGroup implements AutoCloseable {
         return node(member).propose(command.getBytes(UTF_8)).join();
     }
 
-    /** Returns the lines that name this member and contain the text. Each starts with its level. */
+    /** Returns the lines that contain the text. Each starts with its level. */
+    List<String> lines(String text) {
+        return lines.stream().filter(line -> line.contains(text)).toList();
+    }
+
     List<String> linesOf(int member, String text) {
-        return lines.stream()
-                .filter(line -> line.contains("node " + id(member)) && line.contains(text))
+        return lines(text).stream()
+                .filter(line -> line.contains("node " + id(member)))
                 .toList();
     }
 

@@ -185,9 +185,9 @@ final class MachineCalls<R> {
 
     private void failed(String how, @Nullable Entry command) {
         failedCall = "the state machine " + how + ". " + RESTART_FIRST + " The command is committed, so every node"
-                + " applies it, and again at each start. If later versions know the command, upgrade this node. Otherwise correct the state"
-                + " machine so that it returns a result for this command, the same on all nodes, and restart all"
-                + " nodes with it. " + skips.failedAt(command, Runnable::run);
+                + " applies it, and again at each start. If later versions know the command, upgrade this node."
+                + " Otherwise correct the state machine so that it returns a result for this command, the same on all"
+                + " nodes, and restart all nodes with it. " + skips.failedAt(command, Runnable::run);
     }
 
     private void applyOther(Entry entry) {

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class ComparisonRounds {
     private static final Logger LOG = LoggerFactory.getLogger(ComparisonRounds.class);
 
-    /** The estimated cost of a state that this node has not read yet. */
+    /** The estimated cost of a state that this node has not read yet. Only routine comparisons wait for it. */
     private static final long NANOS_PER_BYTE = 10;
 
     /** The action gets null if the request fails. */
@@ -46,6 +46,7 @@ final class ComparisonRounds {
     final OwnVerdict verdict;
     private final ComparisonTimer afterLoad;
     private final ComparisonTimer routine;
+    private final ComparisonBudget budget;
     private final Observers observers;
     private Membership members = Membership.NONE;
     private LogPosition appended = new LogPosition(0, 0);
@@ -61,8 +62,9 @@ final class ComparisonRounds {
         this.verdict = new OwnVerdict(parts.marks());
         this.exchange = new DigestExchange(local, verdict);
         this.divergence = new Divergence(self);
-        this.afterLoad = new ComparisonTimer(false, parts.budget(), () -> costNanos(parts.snapshots()));
+        this.afterLoad = new ComparisonTimer(false, parts.budget(), () -> 0);
         this.routine = new ComparisonTimer(true, parts.budget(), () -> costNanos(parts.snapshots()));
+        this.budget = parts.budget();
         this.observers = parts.observers();
         this.nextId = firstId;
     }
@@ -104,6 +106,9 @@ final class ComparisonRounds {
     /** Evaluates the digests, and ends the requests that have their result or are overdue. */
     void judge(Turn turn) {
         forgetFormer(turn.members());
+        if (exchange.hasNewMark()) {
+            budget.started(local.latest, turn.nowNanos() + 5 * turn.electionNanos());
+        }
         if (exchange.isOpen()) {
             busyAtNanos = turn.nowNanos();
         }
@@ -203,13 +208,15 @@ final class ComparisonRounds {
         boolean due = verdict.isAwaited() || (verdict.neededIndex() >= 0 && comparedIndex < local.loadedIndex);
         boolean loaded = due && possible && local.hasState && !turn.isTooOld(status.leader());
         if (due && !loaded && local.probed && !status.leader().isNone()) {
-            verdict.impossible();
+            // Without digests, a state or a second member, there is nothing to compare.
+            boolean tooOld = possible && local.hasState;
+            verdict.impossible(tooOld ? "its leader runs a release before 0.5.0. Upgrade it" : null);
         }
-        if (afterLoad.fires(loaded, turn) && verdict.beginAttempt()) {
+        if (afterLoad.fires(loaded, local.latest, turn) && verdict.beginAttempt()) {
             long afterIndex = Math.max(Math.max(local.loadedIndex, comparedIndex), verdict.neededIndex());
             request(afterIndex, Long.MAX_VALUE, turn, (result, ended) -> verdict.attemptEnded());
         }
-        if (routine.fires(possible && status.leads() && local.changed, turn)) {
+        if (routine.fires(possible && status.leads() && local.changed, null, turn)) {
             appendMark(Long.MAX_VALUE, turn);
         }
     }

@@ -1,6 +1,7 @@
 package io.jangada.node.compare;
 
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The time of one kind of automatic comparison: after a delay, and then within the budget. Not thread-safe. */
 final class ComparisonTimer {
@@ -25,19 +26,21 @@ final class ComparisonTimer {
     }
 
     /** Returns whether the comparison starts now. If it stays needed, the timer starts again with a longer delay. */
-    boolean fires(boolean needed, Turn turn) {
+    boolean fires(boolean needed, @Nullable AppliedMark own, Turn turn) {
         long nowNanos = turn.nowNanos();
         if (!needed) {
             // A reservation stays until its time, or changes of the leader would use up the budget.
             reserved &= nowNanos < dueNanos;
             dueNanos = reserved ? dueNanos : Long.MAX_VALUE;
             return false;
-        } else if (!reserved && nowNanos >= dueNanos) {
+        }
+        boolean defers = nowNanos >= dueNanos && !routine && budget.isBusy(own, nowNanos);
+        if (defers || (!reserved && nowNanos >= dueNanos)) {
             reserved = true;
             dueNanos =
                     budget.reserve(routine, costNanos.getAsLong(), turn.peers().size() + 1, nowNanos);
         }
-        boolean fires = nowNanos >= dueNanos;
+        boolean fires = nowNanos >= dueNanos && !defers;
         if (fires || dueNanos == Long.MAX_VALUE) {
             reserved = false;
             retryTimeouts = fires ? Math.min(2 * retryTimeouts + FIRST_RETRY_TIMEOUTS, ROUTINE_TIMEOUTS) : 0;

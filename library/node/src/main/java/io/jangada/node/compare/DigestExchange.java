@@ -159,6 +159,19 @@ final class DigestExchange {
                 .toList();
     }
 
+    /** Explains a result in which this node has only its own digest, or none. */
+    String whyAlone(Turn turn) {
+        if (announced != Kind.DIGEST) {
+            return "its own digest has failed. Correct stateForDigest";
+        }
+        boolean otherFormat = answers.values().stream()
+                .anyMatch(answer -> answer.notice.kind() != Kind.NO_DIGEST && answer.notice.format() != local.format);
+        return otherFormat
+                ? "the other members have another digestFormat(), whose default is stateMachineVersion(). Return a"
+                        + " constant while the bytes of the digest stay the same"
+                : turn.peers() + " have sent no digest in time. Check that they run and supply digests";
+    }
+
     /** Returns whether this node cannot read its state for a digest, although another member can. */
     boolean failsAlone() {
         return announced == Kind.NO_DIGEST

@@ -4,6 +4,7 @@ import io.jangada.api.StateComparison;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.compare.FolderMarks.Mark;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Decides from the comparisons whether the state of this node may be trusted. Only for the thread of the loop. */
 public final class OwnVerdict {
@@ -16,6 +17,8 @@ public final class OwnVerdict {
     private long neededIndex = -1;
 
     private long passedIndex = -1;
+    private long confirmedIndex = -1;
+    private @Nullable String obstacle;
     private long copiedIndex;
     private int attempts;
     private boolean attempting;
@@ -32,6 +35,11 @@ public final class OwnVerdict {
     /** Returns whether that comparison has passed, or is impossible. */
     public boolean hasPassed() {
         return passedIndex >= neededIndex;
+    }
+
+    /** Returns why it has passed without the digest of another member, or null. */
+    public @Nullable String whyNotCompared() {
+        return confirmedIndex >= neededIndex ? null : obstacle;
     }
 
     boolean isAwaited() {
@@ -55,7 +63,8 @@ public final class OwnVerdict {
         marks.set(Mark.UNCHECKED, true);
     }
 
-    void impossible() {
+    void impossible(@Nullable String why) {
+        obstacle = hasPassed() ? obstacle : why;
         passedIndex = Math.max(passedIndex, neededIndex);
     }
 
@@ -69,7 +78,7 @@ public final class OwnVerdict {
     void attemptEnded() {
         attempting = false;
         if (++attempts >= ATTEMPTS) {
-            impossible();
+            impossible("the other members have not answered in " + ATTEMPTS + " attempts. Check their logs");
         }
     }
 
@@ -80,6 +89,10 @@ public final class OwnVerdict {
             marks.set(Mark.UNCHECKED, isCopy() && (suspect || result.index() <= copiedIndex));
             passedIndex = suspect ? passedIndex : result.index();
         }
+        if (suspect || result.equal().size() > 1) {
+            confirmedIndex = result.index();
+        }
+        obstacle = exchange.whyAlone(turn);
         if (exchange.isOutnumbered(turn) || exchange.failsAlone()) {
             // Neither stops this node. But a rollout must not continue while it is unclear which state is right.
             attempts = 0;

@@ -149,6 +149,10 @@ public final class ReplicaChecks {
         return parts.marks;
     }
 
+    public ComparisonBudget budget() {
+        return parts.budget;
+    }
+
     public OwnVerdict verdict() {
         return comparisons.verdict;
     }

@@ -15,12 +15,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The running groups of a host. As a worker, it does their periodic checks in one pass each second, so that an idle
  * group needs no timer. Thread-safe.
  */
 public final class HostedGroups extends SignalledWorker {
+    private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
@@ -32,6 +35,7 @@ public final class HostedGroups extends SignalledWorker {
     private final LoopLag loopLag;
     private long nextNanos;
     private volatile boolean reportedFit;
+    private boolean wasReady;
     private long passes;
 
     public HostedGroups(Clock clock) {
@@ -140,13 +144,19 @@ public final class HostedGroups extends SignalledWorker {
             // The groups usually share a disk, so they take turns to measure it.
             long turn = passes++ % Math.max(1, loops.size());
             boolean fit = !loopLag.isTooSlowToLead();
+            boolean ready = !loops.isEmpty();
             for (HostedLoop loop : loops.values()) {
                 loop.check(nowNanos);
+                ready &= loop.ready;
                 fit &= !loop.isUnfitToLead();
                 if (all || turn-- == 0) {
                     loop.measureSpace();
                 }
             }
+            if (ready && !wasReady) {
+                LOG.info("this host is ready in all its {} groups", loops.size());
+            }
+            wasReady = ready;
             if (fit != reportedFit) {
                 rowChanged();
             }

@@ -10,6 +10,7 @@ import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteRequest;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import io.jangada.node.bootstrap.InstanceLife;
@@ -18,6 +19,7 @@ import io.jangada.node.bootstrap.InstanceState;
 import io.jangada.node.bootstrap.InstanceState.May;
 import io.jangada.node.compare.FolderMarks;
 import io.jangada.node.compare.FolderMarks.Mark;
+import io.jangada.node.compare.ReplicaChecks;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -45,6 +47,7 @@ final class InstanceDriver {
     private final FolderMarks marks;
     private final UnreadableEntries unreadable;
     private @Nullable String published;
+    private boolean loggedReady;
     private long loggedAtNanos;
     private long leaderAtNanos;
     private long attachedAtNanos;
@@ -106,6 +109,7 @@ final class InstanceDriver {
             life.compared();
         }
         publish(nowNanos);
+        logReadiness(nowNanos);
         boolean polls = life.isAttached() && !life.isAt(InstanceState.READY);
         long pauseNanos =
                 Math.min(LEAST_PAUSE_NANOS + nowNanos - attachedAtNanos, loop.timers.checkIntervalNanos(timing));
@@ -123,6 +127,27 @@ final class InstanceDriver {
         if (neededIndex >= 0 && loop.applier.appliedIndex() >= neededIndex) {
             life.caughtUp();
             loop.executor.checks.verdict().caughtUp(neededIndex);
+        }
+    }
+
+    private void logReadiness(long nowNanos) {
+        loop.timers.ready = life.may(May.BE_READY);
+        loggedReady &= life.may(May.BE_READY);
+        if (loggedReady || !life.may(May.BE_READY) || !loop.status().current().ready()) {
+            return;
+        }
+        loggedReady = true;
+        NodeId self = loop.raftStatus().self();
+        ReplicaChecks checks = loop.executor.checks;
+        String why = checks.verdict().whyNotCompared();
+        String text = "node " + self + " is ready" + (why == null ? "" : ", but its state was not compared: " + why);
+        boolean hosted = survey != null && survey.setup.hosted();
+        if (why != null && (!hosted || checks.budget().mayWarn(nowNanos))) {
+            LOG.warn(inGroup("{}{}"), text, hosted ? ". For a minute, other groups log this at the level DEBUG" : "");
+        } else if (hosted) {
+            LOG.debug(inGroup("{}"), text);
+        } else {
+            LOG.info(inGroup("{}"), text);
         }
     }
 

@@ -21,6 +21,9 @@ public class LoopTimers {
     private long probeNanos = Long.MIN_VALUE;
     private volatile @Nullable CallWatchdog watchdog;
 
+    /** True if the node has caught up and has passed its comparison. A host logs this for all groups together. */
+    public volatile boolean ready;
+
     public LoopTimers(Raft raft, RecentDelays lateness, Journal journal) {
         this.raft = raft;
         this.lateness = lateness;

@@ -2,6 +2,7 @@ package io.jangada.node.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.StateSnapshot;
 import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -19,5 +20,17 @@ class ComparisonBudgetTest {
                         .filter(start -> start < second)
                         .count())
                 .isEqualTo(334);
+    }
+
+    @Test
+    void aDigestDelaysOtherGroupsUntilItEndsOrIsOverdue() {
+        ComparisonBudget budget = new ComparisonBudget();
+        AppliedMark mark = new AppliedMark(1, 1, StateSnapshot.of(new byte[1]));
+        budget.started(mark, 10);
+        assertThat(budget.isBusy(null, 9)).isTrue();
+        assertThat(budget.isBusy(mark, 9)).isFalse();
+        assertThat(budget.isBusy(null, 10)).isFalse();
+        mark.compute(() -> 0, () -> false);
+        assertThat(budget.isBusy(null, 9)).isFalse();
     }
 }
