@@ -40,6 +40,9 @@ final class OperatedMachine implements Site {
     private PeerSettings endpoint = new PeerSettings();
     private int starts;
 
+    /** The latest acknowledged command at the start, until the node is ready. Then 0. */
+    private long neededCommand;
+
     /** The settings for the next start. */
     Consumer<Jangada<?>> settings = builder -> {};
 
@@ -114,6 +117,7 @@ final class OperatedMachine implements Site {
 
     void restart() {
         kill();
+        neededCommand = world.acknowledged;
         NodeSettings ofNode = new NodeSettings();
         StoreSettings stores = new StoreSettings();
         stores.disk = owner -> disk;
@@ -142,6 +146,17 @@ final class OperatedMachine implements Site {
             // The folder has another initial state than the settings.
             world.require(stores.initialState != null, "NoFailure", e.toString());
             world.trace(this + " refuses to start");
+        }
+    }
+
+    /** A probe can arrive at any time, so the first moment of readiness must have all earlier commands. */
+    void checkReadiness() {
+        if (neededCommand != 0 && node != null && status().ready()) {
+            world.report(
+                    world.mayFork || world.mayMix || world.history.leadsTo(neededCommand, state.latest),
+                    "ReadyHasState",
+                    this + " is ready without the commands from before its start");
+            neededCommand = 0;
         }
     }
 

@@ -156,6 +156,7 @@ final class OperatedWorld {
             while (!over[0]) {
                 clock.runNext();
                 watchEvent.run();
+                machines.forEach(OperatedMachine::checkReadiness);
             }
             if (violation != null) {
                 throw violation;

@@ -58,7 +58,19 @@ final class OperatorOfPods {
             replaceAddress();
         } else if (group.listed && pods.size() == 5 && random.chance(0.5)) {
             chooseSurvivor();
+        } else if (pods.size() > 2) {
+            cutPower();
         }
+    }
+
+    /** All pods restart with an old commit index, so the next leader has to catch up too. */
+    private void cutPower() {
+        happens("power failure");
+        group.mustServe = false;
+        world.serving();
+        pods.forEach(OperatedMachine::kill);
+        pods.forEach(group::start);
+        group.awaitReady(pods);
     }
 
     /** Two of five pods survive: a previous leader with uncommitted entries, and a pod with later commands. */

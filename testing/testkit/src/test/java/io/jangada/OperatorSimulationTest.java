@@ -92,6 +92,7 @@ public class OperatorSimulationTest {
                         "choice of a survivor",
                         "wrong release",
                         "rollback",
+                        "power failure",
                         "stale record",
                         "copies",
                         "recovery without a restart",

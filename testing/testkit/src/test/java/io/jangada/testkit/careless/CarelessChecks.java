@@ -31,9 +31,7 @@ final class CarelessChecks {
                     Objects.equals(result, command.startsWith("null") ? null : command),
                     "RightResult",
                     command + " returns " + result);
-            if (!command.startsWith("poison")) {
-                acknowledged.add(command);
-            }
+            acknowledged.add(command);
         } else if (failure instanceof RaftException known && known.hadNoEffect()) {
             withoutEffect.add(command);
         }

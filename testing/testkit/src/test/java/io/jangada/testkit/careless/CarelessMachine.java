@@ -16,6 +16,7 @@ import io.jangada.session.ResultCodec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -76,6 +77,9 @@ class CarelessMachine implements StateMachine<String> {
         lines.add(line);
         if (line.startsWith("poison")) {
             run.checks.committedPoison.add(line);
+        }
+        if (run.failsTemporarily(line)) {
+            throw new UncheckedIOException(new IOException(CarelessRun.TEMPORARY));
         }
         failIf(!line.matches("(ok|null|odd)\\d+") && !(fixed && line.startsWith("poison")));
         writeLiveFile();

@@ -6,6 +6,7 @@ import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.MarkFolder;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
@@ -22,6 +23,9 @@ import io.jangada.core.model.PeerFeature;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.Worker;
+import io.jangada.node.bootstrap.InstanceSettings;
+import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.node.bootstrap.NodeAssembly;
 import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionOptions;
@@ -47,8 +51,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -218,8 +224,7 @@ final class CarelessNode implements Transport {
                 SnapshotLimits.DEFAULT.withTrailingEntries(2),
                 Options.DEFAULT.withIncarnation(incarnation));
         NodeConfig config = new NodeConfig(raft, GroupId.FIRST, Duration.ofSeconds(2), 256, 1_000, run.policy);
-        LocalNode<R> started =
-                LocalNode.assemble(config, new LocalNode.Ports(log, snapshots, this, time), machine, run.random.next());
+        LocalNode<R> started = assemble(config, new LocalNode.Ports(log, snapshots, this, time), machine);
         started.skipEntries(skipEntries);
         for (Worker worker : started.workers()) {
             if (!worker.roleName().equals("snapshot") || !run.makes(Mistake.SNAPSHOT_HANGS)) {
@@ -234,6 +239,38 @@ final class CarelessNode implements Transport {
         afterStep = () -> inspect(started, log);
         node = started;
         return started;
+    }
+
+    private <R> LocalNode<R> assemble(NodeConfig config, LocalNode.Ports ports, StateMachine<R> machine) {
+        if (!run.hasFolders) {
+            return LocalNode.assemble(config, ports, machine, run.random.next());
+        }
+        InstanceSettings settings = new InstanceSettings(1, "", new TreeSet<>(), false, new TreeSet<>(), false, 0);
+        InstanceSetup setup = new InstanceSetup(settings, false, Map.of(), text -> "", "", null, new Marks(disk));
+        return (LocalNode<R>)
+                NodeAssembly.factoryOf(LocalNode.class).assemble(config, ports, machine, run.random.next(), setup);
+    }
+
+    private record Marks(Disk disk) implements MarkFolder {
+        @Override
+        public String location() {
+            return disk.location();
+        }
+
+        @Override
+        public List<String> list() throws IOException {
+            return disk.list();
+        }
+
+        @Override
+        public void set(String name, boolean exists) throws IOException {
+            if (exists && !list().contains(name)) {
+                disk.create(name).close();
+            } else if (!exists && list().contains(name)) {
+                disk.delete(name);
+            }
+            disk.sync();
+        }
     }
 
     private void plan(Worker worker, Time time, long[] planned, long atNanos) {

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 
 /** Three members with a careless state machine, faults, and an operator who follows the advice in errors. */
 final class CarelessRun {
+    static final String TEMPORARY = "Input/output error";
     private static final Pattern SETTING = Pattern.compile("-Djangada.skipEntries=([\\w,-]+)");
 
     final Scheduler clock = new Scheduler();
@@ -44,6 +45,7 @@ final class CarelessRun {
     final SimRandom random;
     final Path folder;
     final boolean sessions;
+    final boolean hasFolders;
     final int kind;
     final SnapshotPolicy policy;
     final Limits limits;
@@ -51,6 +53,8 @@ final class CarelessRun {
     private final List<String> trace = new ArrayList<>();
     private final Map<NodeId, String> lastErrors = new HashMap<>();
     private final Map<LogPosition, Set<NodeId>> skipRecords = new HashMap<>();
+    private final Set<String> failures = new HashSet<>();
+    private final Map<String, Integer> failuresLeft = new HashMap<>();
     private final long maxDelayNanos;
     private long lastId = 3;
     private long linksChangedNanos;
@@ -61,12 +65,14 @@ final class CarelessRun {
         this.folder = folder;
         random = new SimRandom(seed);
         sessions = random.chance(0.5);
+        hasFolders = seed % 4 != 0;
         kind = random.pick(List.of(0, 1, 2));
         policy = new SnapshotPolicy(random.pick(List.of(4, 15, 1_000)), 1 << 20);
         limits = random.chance(0.3) ? Limits.DEFAULT.withMaxAppendBytes(200) : Limits.DEFAULT;
         maxDelayNanos = random.pick(List.of(500_000L, 10_000_000L));
         Set<Mistake> frequent = Set.of(
                 Mistake.POISON,
+                Mistake.TEMPORARY_FAILURE,
                 Mistake.PARTIAL_FIX,
                 Mistake.MEMBER_CLOCK_AHEAD,
                 Mistake.RESTORED_FILE_CHANGED,
@@ -204,9 +210,40 @@ final class CarelessRun {
             return "poison" + commands;
         } else if (makes(Mistake.INVALID_COMMAND)) {
             return "invalid" + commands;
+        } else if (failuresLeft.size() < 2 && random.chance(0.1) && makes(Mistake.TEMPORARY_FAILURE)) {
+            // If all members fail at a command, no node can tell it from a poison command.
+            failuresLeft.put("ok" + commands, 1 + random.below(2));
+            return "ok" + commands;
         }
         return (makes(Mistake.NULL_RESULT) ? "null" : sessions && makes(Mistake.CODEC_THROWS) ? "odd" : "ok")
                 + commands;
+    }
+
+    boolean failsTemporarily(String command) {
+        return failuresLeft.getOrDefault(command, 0) > 0
+                && random.chance(0.5)
+                && failuresLeft.merge(command, -1, Integer::sum) >= 0;
+    }
+
+    /** Restarts all members with the codes of one, and removes them later, as the warning of the members advises. */
+    private void skipHastily(List<String> codes) {
+        events.add("hasty skip");
+        for (CarelessNode each : nodes) {
+            each.skipEntries = String.join(",", codes) + (each.skipEntries.isEmpty() ? "" : "," + each.skipEntries);
+            each.close();
+        }
+        clock.after(
+                4_000_000_000L,
+                () -> nodes.forEach(each -> {
+                    each.skipEntries = codesIn(each.skipEntries)
+                            .filter(code -> !codes.contains(code))
+                            .collect(Collectors.joining(","));
+                    each.close();
+                }));
+    }
+
+    private static Stream<String> codesIn(String setting) {
+        return Stream.of(setting.split(",")).filter(code -> !code.isEmpty());
     }
 
     private void disturb(CarelessNode chosen) {
@@ -267,7 +304,16 @@ final class CarelessRun {
         Matcher setting = SETTING.matcher(error);
         String previous = stopped.skipEntries;
         stopped.skipEntries = setting.find() ? setting.group(1) : previous;
-        if (error.contains("Run the previous program without sessions") && stopped.sessions != sessions) {
+        if (error.contains(TEMPORARY)) {
+            checks.require(error.contains("First restart only this node"), "NoNeedlessSkip", error);
+            List<String> added = codesIn(stopped.skipEntries)
+                    .filter(code -> codesIn(previous).noneMatch(code::equals))
+                    .toList();
+            stopped.skipEntries = previous;
+            if (random.chance(0.7)) {
+                skipHastily(added);
+            }
+        } else if (error.contains("Run the previous program without sessions") && stopped.sessions != sessions) {
             events.add(stopped.node == null ? "sessions refused at the start" : "sessions refused later");
             stopped.sessions = false;
         } else if (error.contains("the group has skipped") && events.contains("PARTIAL_FIX")) {
@@ -277,10 +323,9 @@ final class CarelessRun {
                 replace(stopped);
             }
         } else {
-            checks.require(
-                    !checks.committedPoison.isEmpty() && !stopped.fixed && !previous.equals(stopped.skipEntries),
-                    "NoNeedlessStop",
-                    error);
+            // A member that got the setting before it reached the command tries it once.
+            boolean isNew = failures.add(stopped.id + error) || !previous.equals(stopped.skipEntries);
+            checks.require(!checks.committedPoison.isEmpty() && !stopped.fixed && isNew, "NoNeedlessStop", error);
         }
         stopped.close();
     }
@@ -310,15 +355,16 @@ final class CarelessRun {
     private void changeMembers(RaftNode<?> leader) {
         Membership members = leader.status().raft().currentMembership();
         List<NodeId> wanted = nodes.stream().map(each -> each.id).toList();
-        Stream.<MembershipStep>concat(
+        // The replacement comes first, because a removal declares that the group can skip without that member.
+        Stream.<Stream<MembershipStep>>of(
+                        wanted.stream()
+                                .filter(id -> !members.isMember(id))
+                                .map(id -> new MembershipStep.AddLearner(id, MemberInfo.UNKNOWN)),
                         members.members().stream()
                                 .filter(id -> !wanted.contains(id))
                                 .map(MembershipStep.Remove::new),
-                        wanted.stream()
-                                .filter(id -> !members.isVoter(id))
-                                .map(id -> members.isMember(id)
-                                        ? new MembershipStep.Promote(id)
-                                        : new MembershipStep.AddLearner(id, MemberInfo.UNKNOWN)))
+                        wanted.stream().filter(id -> !members.isVoter(id)).map(MembershipStep.Promote::new))
+                .flatMap(steps -> steps)
                 .findFirst()
                 .ifPresent(step -> leader.changeMembership(MembershipChange.of(step), Duration.ofSeconds(2)));
     }

@@ -53,6 +53,7 @@ public class CarelessSimulationTest {
             assertThat(events.keySet())
                     .containsAll(Stream.of(Mistake.values()).map(Mistake::name).toList())
                     .contains(
+                            "hasty skip",
                             "skipped 1",
                             "skipped 2",
                             "stopped after applying",

@@ -30,5 +30,7 @@ enum Mistake {
     /** The clock of the second member is slow, and the third member starts late. */
     MEMBER_CLOCK_BEHIND,
     /** {@code files()} returns the file that each command writes. */
-    LIVE_FILE
+    LIVE_FILE,
+    /** A good command fails once or twice in the group. The operator can mistake it for a poison command. */
+    TEMPORARY_FAILURE
 }
