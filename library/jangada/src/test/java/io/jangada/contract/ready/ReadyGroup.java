@@ -5,8 +5,9 @@ import static java.util.Objects.requireNonNull;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
@@ -18,12 +19,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.helpers.MessageFormatter;
 
 /** Three members and their log lines. Their ids are unique in the process, because tests run concurrently. */
 final class ReadyGroup implements AutoCloseable {
@@ -34,12 +38,19 @@ final class ReadyGroup implements AutoCloseable {
     private final long base = IDS.addAndGet(16);
     private final Path folder;
     private final Map<Integer, RaftNode<String>> nodes = new TreeMap<>();
-    private final List<String> lines = new CopyOnWriteArrayList<>();
-    private final Logger logger;
-    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+    private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+    private final LoggerContext context;
+
+    /** A filter sees all lines, although concurrent tests change the levels of the loggers. */
+    private final TurboFilter recorder = new TurboFilter() {
         @Override
-        protected void append(ILoggingEvent event) {
-            lines.add(event.getLevel() + " " + event.getFormattedMessage());
+        public FilterReply decide(
+                Marker marker, Logger source, Level level, String format, Object[] values, Throwable cause) {
+            if (format != null && level.isGreaterOrEqual(Level.INFO)) {
+                lines.add(level + " "
+                        + MessageFormatter.arrayFormat(format, values).getMessage());
+            }
+            return FilterReply.NEUTRAL;
         }
     };
 
@@ -49,10 +60,9 @@ final class ReadyGroup implements AutoCloseable {
         while (!(LoggerFactory.getLogger("io.jangada") instanceof Logger)) {
             Thread.onSpinWait();
         }
-        logger = (Logger) LoggerFactory.getLogger("io.jangada.node");
-        logger.setLevel(Level.INFO);
-        appender.start();
-        logger.addAppender(appender);
+        context = ((Logger) LoggerFactory.getLogger("io.jangada")).getLoggerContext();
+        recorder.start();
+        context.addTurboFilter(recorder);
     }
 
     static void await(BooleanSupplier condition) throws InterruptedException {
@@ -130,6 +140,6 @@ final class ReadyGroup implements AutoCloseable {
     @Override
     public void close() {
         stopAll();
-        logger.detachAppender(appender);
+        context.getTurboFilterList().remove(recorder);
     }
 }
