@@ -65,8 +65,10 @@ final class OperatorOfPods {
             replaceAddress();
         } else if (group.listed && pods.size() == 5 && random.chance(0.5)) {
             chooseSurvivor();
-        } else if (!group.listed && pods.size() > 2) {
+        } else if (!group.listed && pods.size() > 2 && random.chance(0.5)) {
             announceAddress();
+        } else if (pods.size() > 2) {
+            cutPower();
         }
     }
 
@@ -99,6 +101,16 @@ final class OperatorOfPods {
                 "a copy has sent Raft messages to production");
         String address = group.leader().members().infoOf(step.node()).address();
         world.require(address.equals((copied ? old : moved).address()), "Healing", "the group has " + address);
+    }
+
+    /** All pods restart with an old commit index, so the next leader has to catch up too. */
+    private void cutPower() {
+        happens("power failure");
+        group.mustServe = false;
+        world.serving();
+        pods.forEach(OperatedMachine::kill);
+        pods.forEach(group::start);
+        group.awaitReady(pods);
     }
 
     /** Two of five pods survive: a previous leader with uncommitted entries, and a pod with later commands. */
