@@ -10,7 +10,7 @@ import java.util.Set;
  * @param steps the steps; only one may name each member
  * @param expectedIndex the {@link MembershipAt#index} that the current membership must have; {@link #ANY} to skip the
  *     check
- * @param force whether to make the change even if the leader reaches no majority of the new voters
+ * @param force whether to skip the checks that {@link #forced} lists
  */
 public record MembershipChange(List<MembershipStep> steps, long expectedIndex, boolean force) {
     /** The value of {@code expectedIndex} that accepts every current membership. */
@@ -39,7 +39,16 @@ public record MembershipChange(List<MembershipStep> steps, long expectedIndex, b
         return new MembershipChange(steps, index, force);
     }
 
-    /** Returns a copy that ignores unreachable voters. */
+    /**
+     * Returns a copy that skips the checks which keep the group available. The leader then makes the change even if
+     *
+     * <ul>
+     *   <li>it reaches no majority of the new voters,
+     *   <li>a learner to promote has not caught up, or its state machine lacks the state,
+     *   <li>a witness and lagging voters would be a majority without a copy of some committed entries, or
+     *   <li>the change adds the first witness, and a member may be too old to read it.
+     * </ul>
+     */
     public MembershipChange forced() {
         return new MembershipChange(steps, expectedIndex, true);
     }
