@@ -54,6 +54,9 @@ final class AvailabilityRun {
         world.scheduler().at(begin, () -> {
             group.clients().measure();
             start.run();
+            if (world.chance().fork("other traffic").chance(0.5)) {
+                sendOtherBytes();
+            }
         });
         runUntil(begin + group.nanos(6), () -> false);
         runUntil(begin + group.nanos(GOAL_TIMEOUTS), group.goals()::isEmpty);
@@ -74,6 +77,24 @@ final class AvailabilityRun {
         runUntil(rest + group.nanos(7), () -> group.openRequests().isEmpty());
         group.openRequests().forEach(request -> group.require(false, "Liveness", request));
         return gap;
+    }
+
+    /** Keeps the links between the followers busy. Their bytes are no sign of a leader, so they must delay nothing. */
+    private void sendOtherBytes() {
+        for (SimNode from : group.nodes()) {
+            for (SimNode to : group.nodes()) {
+                if (from != to
+                        && from.isRunning()
+                        && !from.leads()
+                        && CalmGroup.reports(
+                                to,
+                                status -> !status.raft().leads()
+                                        && !status.raft().leader().equals(from.id()))) {
+                    group.network().bytesArrive(from.id(), to.id());
+                }
+            }
+        }
+        world.scheduler().after(world.plan().timing().electionTimeoutMinNanos() / 2, this::sendOtherBytes);
     }
 
     private void runUntil(long endNanos, BooleanSupplier done) {

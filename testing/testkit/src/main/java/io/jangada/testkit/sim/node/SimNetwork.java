@@ -342,15 +342,18 @@ public final class SimNetwork {
         }
     }
 
-    private void bytesArrive(Message message, Link link) {
-        GroupReceivers groups = receivers.get(message.to());
-        if (groups != null && !link.cut && acceptEachOther(message.from(), message.to())) {
-            groups.forEach(receiver -> receiver.peerSending(message.from()));
+    /** Reports to a node that bytes of an incomplete message arrive, unless the link has failed. */
+    public void bytesArrive(NodeId from, NodeId to) {
+        GroupReceivers groups = receivers.get(to);
+        if (groups != null && !isCut(from, to) && acceptEachOther(from, to)) {
+            groups.forEach(receiver -> receiver.peerSending(from));
         }
     }
 
     private void travel(GroupId group, Message message, Link link) {
-        long arrival = world.scheduler().now() + delay() + slowLinks.carry(message, () -> bytesArrive(message, link));
+        long arrival = world.scheduler().now()
+                + delay()
+                + slowLinks.carry(message, () -> bytesArrive(message.from(), message.to()));
         if (arrival < link.lastArrivalNanos) {
             if (world.plan().has(Fault.REORDER) && !calm) {
                 world.stats().fault(Fault.REORDER);
