@@ -47,6 +47,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
     private final Peers peers;
     private final IncomingConnections all;
     private final GreetingCheck rules;
+    private final WaitingGroups waiting = new WaitingGroups();
     /** The messages of one frame. None is delivered before all are known to be valid. */
     private final List<Frame> decoded = new ArrayList<>();
 
@@ -219,7 +220,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
                 in.skipBytes(size);
                 messages += decoded.size();
                 bytes += size;
-                deliverDecoded();
+                deliverDecoded(startNanos);
             }
         } finally {
             decoded.clear();
@@ -241,17 +242,20 @@ final class IncomingConnection extends ByteToMessageDecoder {
                 && greeting != null
                 && greeting.kindCode() != ConnectionKind.BULK.code()) {
             progressAtNanos = nowNanos;
-            context.receivers().peerSending(peer);
+            waiting.report(context.config().self(), peer, context.receivers(), peers.find(peer), nowNanos);
         }
     }
 
-    private void deliverDecoded() {
+    private void deliverDecoded(long nowNanos) {
+        boolean host = context.receivers().isHost();
         for (int i = 0; i < decoded.size(); i++) {
             Frame frame = decoded.get(i);
             if (ReplicaMessage.unwrap(frame.message()) instanceof HeartbeatResponse response) {
                 context.counters().of(peer).received(frame.group(), response);
             }
-            context.receivers().deliver(frame);
+            if (host || !waiting.received(frame, nowNanos)) {
+                context.receivers().deliver(frame);
+            }
         }
         decoded.clear();
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /** The receivers of all groups. Thread-safe. */
 final class Receivers {
     private static final Logger LOG = LoggerFactory.getLogger(Receivers.class);
+    private static final GroupId HOST = new GroupId(0);
 
     private final Map<GroupId, MessageReceiver> byGroup = new ConcurrentHashMap<>();
     private final Counters counters;
@@ -81,14 +83,25 @@ final class Receivers {
         }
     }
 
-    /** Reports arriving bytes. A host can have thousands of groups, so only its heartbeats, group 0, get the report. */
-    void peerSending(NodeId peer) {
-        MessageReceiver host = byGroup.get(new GroupId(0));
-        for (MessageReceiver receiver : host == null ? all() : List.of(host)) {
-            try {
-                receiver.peerSending(peer);
-            } catch (RuntimeException e) {
-                failed(receiver, "report of bytes from node " + peer, e);
+    /** Returns whether these are the groups of a host. Its heartbeats show which groups run on a peer. */
+    boolean isHost() {
+        return byGroup.containsKey(HOST);
+    }
+
+    boolean hasOtherThan(GroupId group) {
+        return byGroup.size() > (byGroup.containsKey(group) ? 1 : 0);
+    }
+
+    /** Reports arriving bytes to these groups. A host can have thousands, so only its heartbeats get the report. */
+    void peerSending(NodeId peer, Predicate<GroupId> groups) {
+        for (GroupId group : isHost() ? List.of(HOST) : byGroup.keySet()) {
+            MessageReceiver receiver = byGroup.get(group);
+            if (receiver != null && groups.test(group)) {
+                try {
+                    receiver.peerSending(peer);
+                } catch (RuntimeException e) {
+                    failed(receiver, "report of bytes from node " + peer, e);
+                }
             }
         }
     }

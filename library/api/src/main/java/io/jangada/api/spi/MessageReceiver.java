@@ -68,6 +68,9 @@ public interface MessageReceiver {
     /**
      * Called about every 50 ms while bytes of a peer arrive and its next message is incomplete. Without this call, a
      * message that needs longer than an election timeout causes an election. Safety does not depend on it.
+     *
+     * <p>The call counts as a heartbeat of the peer. So a transport that groups share must not keep reporting the bytes
+     * of other groups to a group whose node on that peer has stopped. A host needs the call only for group 0.
      */
     default void peerSending(NodeId peer) {}
 
