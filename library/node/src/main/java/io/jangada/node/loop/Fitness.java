@@ -144,9 +144,13 @@ final class Fitness {
 
     /** Returns a transfer if the target is fit, and otherwise a read that updates the reports for the next request. */
     Event transferIfFit(NodeId target, long nowNanos) {
-        long term = raft.status().term();
+        RaftStatus status = raft.status();
+        long term = status.term();
+        boolean changes = status.membership().index() > status.commitIndex()
+                || status.currentMembership().isJoint();
         // A transfer that fails stops the group for a timeout, so its repetitions need pauses.
-        if (!raft.isFitToLead(target, nowNanos)
+        if (changes
+                || !raft.isFitToLead(target, nowNanos)
                 || (term == requestedTerm && nowNanos - requestedAtNanos < 4 * timeoutNanos)) {
             return BlockedLeader.PROBE;
         }

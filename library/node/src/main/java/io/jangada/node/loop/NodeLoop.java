@@ -376,8 +376,11 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             meter.messageHandled(content, nowNanos);
             checksAreDue |= content instanceof RepairResponse;
             reports.received(content, status.raft(), nowNanos);
-            submitter.commands.received(content, nowNanos);
-            step(fitness.received(content, status.raft(), nowNanos));
+            // Notices for the node can share a step with commands.
+            for (Message each : run.isEmpty() ? List.of(message) : run) {
+                submitter.commands.received(ReplicaMessage.unwrap(each), nowNanos);
+                step(fitness.received(ReplicaMessage.unwrap(each), status.raft(), nowNanos));
+            }
         }
     }
 

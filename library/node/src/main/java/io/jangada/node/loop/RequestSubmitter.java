@@ -24,7 +24,9 @@ import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenBarriers;
 import io.jangada.node.request.OpenRequests;
+import io.jangada.node.request.OpenTransfers;
 import io.jangada.node.request.Request;
+import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -189,6 +191,8 @@ final class RequestSubmitter<R> {
     }
 
     private void takeOperations() {
+        // First, so that the operations before the abort are taken too.
+        boolean aborts = inbox.pollAbortTransfer();
         for (GroupOperation next = inbox.pollOperation(); next != null; next = inbox.pollOperation()) {
             if (requests.hasRoomForOperation()) {
                 requests.add(next);
@@ -197,7 +201,8 @@ final class RequestSubmitter<R> {
                 next.fail(RequestErrors.overloaded());
             }
         }
-        if (inbox.pollAbortTransfer()) {
+        if (aborts) {
+            requests.transfers().abort(inbox::isAborted);
             loop.step(ABORT);
         }
     }
@@ -248,10 +253,22 @@ final class RequestSubmitter<R> {
 
     private void requestTransfer(GroupOperation.Transfer transfer) {
         RaftStatus status = loop.raftStatus();
-        if (!requests.transfers().needsRequest(transfer, status)) {
+        // A witness serves no reads.
+        transfer.knowsMembers |= applier.isWitness();
+        if (inbox.isAborted(transfer) || !requests.transfers().needsRequest(transfer, status)) {
             return;
         }
-        if (status.leads()) {
+        if (OpenTransfers.isBadTarget(transfer.target, status)) {
+            // A node that joins or lags has an outdated membership. It has the current one after a read.
+            Inbox.Task again = new Inbox.Task(() -> {
+                transfer.knowsMembers = true;
+                requestTransfer(transfer);
+            });
+            long deadlineNanos = clock.nanoTime() + RequestArguments.nanos(config.requestTimeout());
+            var read = new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, deadlineNanos);
+            read.future.thenRun(() -> inbox.report(again));
+            inbox.offer(read);
+        } else if (status.leads()) {
             loop.step(loop.fitness.transferIfFit(transfer.target, clock.nanoTime()));
         } else {
             executor.send(ForwardedCodec.encode(

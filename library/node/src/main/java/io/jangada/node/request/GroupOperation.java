@@ -13,6 +13,9 @@ public abstract sealed class GroupOperation extends Request {
     /** The commit index of this node at the latest submission. */
     public long committedBefore;
 
+    /** The number of calls of {@code abortTransfer} before this operation. */
+    int earlierAborts;
+
     private GroupOperation(long deadlineNanos) {
         super(deadlineNanos);
     }
@@ -65,6 +68,8 @@ public abstract sealed class GroupOperation extends Request {
 
         /** The first leader that this node has asked. */
         NodeId asked = NodeId.NONE;
+        /** True if this node has all memberships that were committed before the call. */
+        public boolean knowsMembers;
 
         public Transfer(NodeId target, boolean viaLeader, long timeoutNanos, long deadlineNanos) {
             super(deadlineNanos);

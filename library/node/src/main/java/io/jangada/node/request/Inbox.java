@@ -85,6 +85,7 @@ public final class Inbox<R> {
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicReference<@Nullable RestoreRequest> restore = new AtomicReference<>();
     private final AtomicBoolean abortTransfer = new AtomicBoolean();
+    private final AtomicInteger aborts = new AtomicInteger();
     /** Set after each request, so that most turns need not visit the queues of requests. */
     private volatile boolean requested;
 
@@ -147,6 +148,7 @@ public final class Inbox<R> {
 
     /** Returns false if the queue is full. */
     public boolean offer(GroupOperation operation) {
+        operation.earlierAborts = aborts.get();
         return offer(operations, operation);
     }
 
@@ -179,8 +181,14 @@ public final class Inbox<R> {
 
     /** Asks the loop to abort the current leadership transfer. */
     public void abortTransfer() {
+        aborts.incrementAndGet();
         abortTransfer.set(true);
         signalRequest();
+    }
+
+    /** Returns whether {@link #abortTransfer} was called after this operation was queued. */
+    public boolean isAborted(GroupOperation operation) {
+        return operation.earlierAborts != aborts.get();
     }
 
     /** Queues a message. Without room for it, the message is lost as on a network, and the protocol repeats it. */

@@ -10,6 +10,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.TransferOutcome;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -59,20 +60,38 @@ public final class OpenTransfers extends RequestTable<GroupOperation> {
     public boolean needsRequest(GroupOperation.Transfer transfer, RaftStatus status) {
         NodeId leader = status.leader();
         NodeId target = transfer.target;
-        Membership members = status.currentMembership();
+
         transfer.asked = transfer.asked.isNone() ? leader : transfer.asked;
-        if (leader.isNone()) {
+        if (transfer.future.isCancelled()) {
+            open.remove(transfer.id);
+        }
+        if (leader.isNone() || !open.containsKey(transfer.id)) {
             return false;
         } else if (target.isNone() ? !leader.equals(transfer.asked) : leader.equals(target)) {
             open.remove(transfer.id);
             transfer.future.succeed(leader);
             return false;
-        } else if (!target.isNone()
-                && (!members.isVoter(target) || members.infoOf(target).priority() < 0)) {
+        } else if ((status.leads() || transfer.knowsMembers) && isBadTarget(target, status)) {
             fail(transfer, new TransferFailedException(TransferOutcome.BAD_TARGET));
             return false;
         }
         return true;
+    }
+
+    /** Returns whether the membership of this node shows a target that cannot lead, not even after its promotion. */
+    public static boolean isBadTarget(NodeId target, RaftStatus status) {
+        Membership members = status.currentMembership();
+        boolean votes = members.isVoter(target) || members.promotions().containsKey(target);
+        return !target.isNone() && (!votes || members.infoOf(target).priority() < 0);
+    }
+
+    /** Fails the aborted requests to any leader. The core ends the other transfers. */
+    public void abort(Predicate<GroupOperation> isAborted) {
+        for (GroupOperation operation : List.copyOf(open.values())) {
+            if (isViaLeader(operation) && isAborted.test(operation)) {
+                fail(operation, new TransferFailedException(TransferOutcome.ABORTED));
+            }
+        }
     }
 
     @Override
