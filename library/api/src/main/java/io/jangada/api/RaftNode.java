@@ -94,8 +94,10 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
      * Replicates several commands, which costs less than a call for each of them.
      *
      * <p>Each command has an outcome of its own, and they take effect in the order of the list. If this node leads, no
-     * other command comes between them. So they fail with a {@link io.jangada.api.error.NotLeaderException} if the
-     * leadership moves first.
+     * other command comes between them. During a leadership transfer they wait, and the next leader gets them in one
+     * message. They fail with a {@link io.jangada.api.error.NotLeaderException} if they are lost from the log of a
+     * deposed leader, or if the leadership moves first and they exceed one message: 4,096 commands, or the larger of
+     * {@code maxCommandBytes} and {@code maxAppendBytes}.
      *
      * @param commands the commands, which are copied
      * @return the futures of the commands, in the order of the list
@@ -189,7 +191,11 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
      * full disk.
      *
      * <p>The future fails with a {@link io.jangada.api.error.TransferFailedException} if the target is no voter that
-     * may lead, and with an {@link io.jangada.api.error.OutcomeUnknownException} after the timeout.
+     * may lead, and with an {@link io.jangada.api.error.OutcomeUnknownException} after the timeout. The request waits
+     * for a target that is being added as a voter.
+     *
+     * <p>Cancelling the future, or {@link #abortTransfer} on this node, ends the request. A transfer that the leader
+     * has already started can still complete.
      *
      * @param target the new leader, or {@link NodeId#NONE} for any other voter than the current leader
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
@@ -218,7 +224,10 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
         throw new UnsupportedOperationException(getClass() + " has no jobs for leaders");
     }
 
-    /** Aborts the leadership transfer that is in progress, if there is one. */
+    /**
+     * Aborts the leadership transfer that this node runs, if there is one. Also fails the open calls of
+     * {@link #requestTransfer} on this node with a {@link io.jangada.api.error.TransferFailedException}.
+     */
     void abortTransfer();
 
     /**

@@ -2,17 +2,21 @@ package io.jangada.node.compare;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import io.jangada.api.ReadLevel;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.request.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +37,8 @@ public final class ClockSurvey {
     private long number;
     private boolean asks;
     private boolean known;
-    private boolean knowsFeatures;
+    /** Succeeds if a quorum is reachable. Its silence then shows older releases, whatever the transport reports. */
+    private @Nullable CompletableFuture<?> read;
     /** The clocks of this node at the start of the latest survey. */
     private long startNanos;
 
@@ -55,8 +60,7 @@ public final class ClockSurvey {
     }
 
     /** Returns the time in milliseconds since 1970, or -1 until the other voters have answered. */
-    public long epochMillis(long nowNanos, boolean transportReportsFeatures) {
-        knowsFeatures = transportReportsFeatures;
+    public long epochMillis(long nowNanos) {
         long ownMillis = clock.epochMillis();
         long jumpMillis = ownMillis - startMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
         boolean jumped = (aheadMillis == 0 ? jumpMillis : Math.abs(jumpMillis)) > TOLERANCE_MILLIS;
@@ -89,8 +93,8 @@ public final class ClockSurvey {
         answers.put(turn.self(), startMillis);
         List<NodeId> voters = new ArrayList<>(turn.members().voters());
         // Releases without that feature do not answer.
-        boolean mayBeSilent =
-                voters.removeAll(turn.raft().membersWithout(PeerFeature.ORDERED_COMMANDS)) || !knowsFeatures;
+        voters.removeAll(turn.raft().membersWithout(PeerFeature.ORDERED_COMMANDS));
+        boolean reachesQuorum = read != null && read.isDone() && !read.isCompletedExceptionally();
         List<Long> times = voters.stream()
                 .filter(answers::containsKey)
                 .map(voter -> answers.getOrDefault(voter, 0L))
@@ -101,8 +105,7 @@ public final class ClockSurvey {
                 .count();
         boolean complete = 2 * confirming > voters.size() || times.size() == voters.size();
         if (complete
-                || (turn.nowNanos() - startNanos >= turn.electionNanos()
-                        && (answers.size() > 1 || (mayBeSilent && !known)))) {
+                || (turn.nowNanos() - startNanos >= turn.electionNanos() && (answers.size() > 1 || reachesQuorum))) {
             conclude(times.isEmpty() ? 0 : startMillis - times.get((times.size() - 1) / 2), turn);
             int majority = voters.size() / 2 + 1;
             long proven = times.size() < majority ? 0 : startMillis - times.get(majority - 1);
@@ -110,6 +113,11 @@ public final class ClockSurvey {
         } else if (turn.nowNanos() - startNanos >= turn.electionNanos()) {
             asks = false;
         } else if (turn.nowNanos() >= askAtNanos) {
+            if (!known && askAtNanos != startNanos && (read == null || read.isCompletedExceptionally())) {
+                var probe =
+                        new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, turn.nowNanos() + turn.patienceNanos());
+                read = inbox.offer(probe) ? probe.future : null;
+            }
             askAtNanos = turn.nowNanos() + turn.config().raft().timing().heartbeatIntervalNanos();
             voters.removeAll(answers.keySet());
             voters.forEach(voter -> turn.send(voter, Kind.CLOCK_QUERY, number, 0, 0));
@@ -127,6 +135,7 @@ public final class ClockSurvey {
         }
         aheadMillis = differenceMillis > TOLERANCE_MILLIS ? differenceMillis : 0;
         known = true;
+        read = null;
         asks = false;
     }
 }

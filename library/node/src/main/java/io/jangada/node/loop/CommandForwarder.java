@@ -5,6 +5,8 @@ import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.ReadIndexRequest;
+import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandForwarder {
     private static final long SESSION_PAUSE_NANOS = 2_000_000;
+    /** The probes that a leader must answer, without confirming its support, to count as an older release. */
+    private static final int MAX_PROBES = 8;
 
     private final NodeLoop<?> loop;
     private final OpenProposals<?> proposals;
@@ -44,6 +48,9 @@ final class CommandForwarder {
     private long askedTerm;
 
     private long confirmedTerm;
+    /** The number of probes that the leader of {@link #askedTerm} has yet to answer; also the id of the next one. */
+    private int probesLeft = MAX_PROBES;
+
     private Timing timing;
     /** True if the commands wait until {@link #dueNanos}. */
     private boolean rests;
@@ -74,13 +81,34 @@ final class CommandForwarder {
     }
 
     void received(Message message, long nowNanos) {
+        RaftStatus status = loop.raftStatus();
         if (ForwardedCodec.decodeNotice(message) instanceof Forwarded.Support answer
                 && !answer.asks()
                 && answer.term() > confirmedTerm
                 && answer.term() == askedTerm) {
+            dueNanos = readsBatches(status) ? dueNanos : nowNanos;
             confirmedTerm = answer.term();
-            dueNanos = nowNanos;
+        } else if (message instanceof ReadIndexResponse answer
+                && answer.requestId() == probesLeft
+                && answer.term() == askedTerm
+                && answer.from().equals(status.leader())
+                && isUnconfirmed(status)
+                && proposals.lastUnansweredId(askedTerm) != 0) {
+            if (--probesLeft > 0) {
+                askForSupport(status, nowNanos);
+                probe(status);
+            } else {
+                // A custom transport can report all features for an older release, which ignores the batches.
+                features.remove(status.leader());
+                probesLeft = MAX_PROBES;
+                leaderChanged(status, nowNanos);
+            }
         }
+    }
+
+    /** Returns whether only the transport has reported that the leader reads batches. */
+    private boolean isUnconfirmed(RaftStatus status) {
+        return confirmedTerm != status.term() && readsBatches(status);
     }
 
     private boolean readsBatches(RaftStatus status) {
@@ -89,7 +117,7 @@ final class CommandForwarder {
                         || features.getOrDefault(status.leader(), Set.of()).contains(PeerFeature.ORDERED_COMMANDS));
     }
 
-    /** Asks a leader of unknown features. The first commands of a term wait a moment for its answer. */
+    /** Asks the leader whether it reads batches. If that is unknown, the first commands of a term wait a moment. */
     private void askForSupport(RaftStatus status, long nowNanos) {
         executor.send(
                 ForwardedCodec.encode(status.self(), status.leader(), new Forwarded.Support(status.term(), true)));
@@ -97,6 +125,13 @@ final class CommandForwarder {
             askedTerm = status.term();
             rest(nowNanos);
         }
+    }
+
+    /** Sends a read of an outdated term, which each release rejects. So an older leader differs from a lost link. */
+    private void probe(RaftStatus status) {
+        probesLeft = askedTerm != status.term() ? MAX_PROBES : probesLeft;
+        askedTerm = status.term();
+        executor.send(new ReadIndexRequest(status.self(), status.leader(), 0, probesLeft));
     }
 
     private void rest(long nowNanos) {
@@ -157,9 +192,7 @@ final class CommandForwarder {
         if (limiter == null || !proposals.hasNext(status)) {
             return true;
         }
-        long earliest = applier.commands.holdsProposals(nowNanos)
-                ? -1
-                : executor.checks.clocks.epochMillis(nowNanos, !features.isEmpty());
+        long earliest = applier.commands.holdsProposals(nowNanos) ? -1 : executor.checks.clocks.epochMillis(nowNanos);
         long latest = earliest + executor.checks.clocks.uncertaintyMillis();
         long epochMillis =
                 earliest < 0 || earliest == latest ? earliest : applier.commands.chooseTime(earliest, latest, nowNanos);
@@ -190,21 +223,26 @@ final class CommandForwarder {
             executor.send(ForwardedCodec.encode(status.self(), status.leader(), batch));
             from += commands.size();
         }
+        if (!all.isEmpty() && isUnconfirmed(status) && (query || askedTerm != status.term())) {
+            probe(status);
+        }
     }
 
-    /** Returns the commands from this position that fit into one message, at least one. */
+    /** Returns the commands from this position that fit into one message: at least one command or whole unit. */
     private List<byte[]> batchAt(List<Proposal> all, int from) {
         List<byte[]> commands = new ArrayList<>();
         long weight = 0;
-        for (int i = from; i < all.size() && commands.size() < ForwardedCodec.MAX_COUNT; i++) {
+        int divisibleAt = 0;
+        for (int i = from; i < all.size(); i++) {
             Proposal next = all.get(i);
-            weight += Entry.weightOf(next.command().length);
             // If the lower half of the ids overflows, a new run starts.
-            if (i > from
-                    && (weight > maxBatchBytes
-                            || next.requestId() != all.get(i - 1).requestId() + 1
-                            || (int) next.requestId() == 0)) {
+            if (i > from && (next.requestId() != all.get(i - 1).requestId() + 1 || (int) next.requestId() == 0)) {
                 break;
+            }
+            weight += Entry.weightOf(next.command().length);
+            divisibleAt = proposals.continuesUnit(next.requestId()) ? divisibleAt : commands.size();
+            if (divisibleAt > 0 && (weight > maxBatchBytes || commands.size() >= ForwardedCodec.MAX_COUNT)) {
+                return commands.subList(0, divisibleAt);
             }
             commands.add(next.command());
         }

@@ -11,8 +11,10 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.GroupScope;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.config.Limits;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.replication.ForwardedCodec;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.GroupOperation;
@@ -139,9 +141,6 @@ public final class InboxWriter<R> {
         long nowNanos = parts.clock().nanoTime();
         List<CompletableFuture<R>> futures = new ArrayList<>(all.size());
         List<Request.Propose<R>> batch = new ArrayList<>(all.size());
-        RaftStatus status = parts.loop().status().raft();
-        // Only this leader can keep other commands out of the batch.
-        long boundTerm = status.leads() && all.size() > 1 ? status.term() : 0;
         RaftException overload = null;
         long bytes = 0;
         for (byte[] command : all) {
@@ -153,14 +152,29 @@ public final class InboxWriter<R> {
                 futures.add(failed(why));
             } else {
                 Request.Propose<R> next = proposal(command.clone(), null, config.requestTimeout(), nowNanos);
-                next.boundTerm = boundTerm;
                 bytes += next.weight;
                 futures.add(next.future);
                 batch.add(next);
             }
         }
+        keepTogether(batch, bytes);
         submit(batch);
         return futures;
+    }
+
+    /** Keeps other commands out of the batch of a leader. The next leader can do that only within one message. */
+    private void keepTogether(List<Request.Propose<R>> batch, long weight) {
+        RaftStatus status = parts.loop().status().raft();
+        if (status.leads() && batch.size() > 1) {
+            Limits limits = config.raft().limits();
+            boolean fits = batch.size() <= ForwardedCodec.MAX_COUNT
+                    && weight <= Math.max(limits.maxAppendBytes(), limits.maxCommandBytes());
+            Object unit = new Object();
+            for (Request.Propose<R> command : batch) {
+                command.unit = unit;
+                command.boundTerm = fits ? 0 : status.term();
+            }
+        }
     }
 
     /** Submits commands through one place in the queue. */

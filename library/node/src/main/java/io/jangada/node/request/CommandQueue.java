@@ -34,6 +34,7 @@ final class CommandQueue<R> {
         if (last == null) {
             first = command;
         } else {
+            command.continuesUnit = command.unit != null && command.unit == last.unit;
             last.later = command;
         }
         last = command;

@@ -149,7 +149,15 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
             return List.of();
         }
         List<Proposal> proposals = new ArrayList<>();
-        for (Request.Propose<R> next = queue.next(); next != null && hasNext(status); next = queue.next()) {
+        Object unit = null;
+        for (Request.Propose<R> next = queue.next();
+                next != null && (next.continuesUnit || hasNext(status));
+                next = queue.next()) {
+            if (next.continuesUnit && next.unit != unit) {
+                // The start of the unit can be in the log, so other commands would come between its parts.
+                fail(next, new NotLeaderException(status.leader()));
+                continue;
+            }
             if (next.firstId - lastCommittedId < 0) {
                 fail(
                         next,
@@ -165,6 +173,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
                 beforeFirstSubmission.accept(next.command());
             }
             lastSubmittedId = next.id;
+            unit = next.unit;
             queue.submit(next, status.term(), nowNanos);
             next.inDoubt = false;
             unansweredWeight += next.weight;
@@ -216,6 +225,12 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     boolean anyBefore(long id) {
         Request.Propose<R> first = queue.first();
         return first != null && first.firstId - id < 0;
+    }
+
+    /** Returns whether this command must be in the same message as the previous one. */
+    public boolean continuesUnit(long id) {
+        Request.Propose<R> proposal = open.get(id);
+        return proposal != null && proposal.continuesUnit;
     }
 
     /** Returns whether this command was sent more than once with this id. */
@@ -391,7 +406,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
                                 "the leader of term " + lost.term + " did not answer, and this node received an equal"
                                         + " command of unknown origin, or a snapshot; the"
                                         + " command may have taken effect"));
-            } else if (lost.hasReportedPosition() || lost.boundTerm != 0) {
+            } else if (lost.hasReportedPosition() || lost.boundTerm != 0 || (lost.unit != null && lost.index != 0)) {
                 fail(lost, new NotLeaderException(status.leader()));
             } else {
                 hold(lost, nowNanos);

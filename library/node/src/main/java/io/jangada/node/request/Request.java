@@ -90,6 +90,10 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** The next command of the same batch; null if there is none. */
         private @Nullable Propose<R> next;
 
+        /** Identifies the commands that no other command may come between; null for an independent command. */
+        public @Nullable Object unit;
+        /** True if the previous command of this node has the same {@link #unit}. */
+        boolean continuesUnit;
         /** The id on arrival. A command that is submitted again gets a new {@link #id}. */
         long firstId;
 

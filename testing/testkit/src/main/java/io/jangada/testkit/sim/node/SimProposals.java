@@ -160,7 +160,7 @@ final class SimProposals {
         process.expectEnd(
                 "proposeAll of " + size, all, process.expectedSettings().requestTimeout());
         process.then(all, (nothing, failure) -> {
-            if (leads) {
+            if (leads && !world.order().hadOlderLeader(process.id())) {
                 requireConsecutive(process, results);
             }
         });
