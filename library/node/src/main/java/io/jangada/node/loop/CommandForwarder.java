@@ -92,11 +92,9 @@ final class CommandForwarder {
                 && answer.requestId() == probesLeft
                 && answer.term() == askedTerm
                 && answer.from().equals(status.leader())
-                && isUnconfirmed(status)
-                && proposals.lastUnansweredId(askedTerm) != 0) {
+                && isUnconfirmed(status)) {
             if (--probesLeft > 0) {
-                askForSupport(status, nowNanos);
-                probe(status);
+                probe(status, nowNanos);
             } else {
                 // A custom transport can report all features for an older release, which ignores the batches.
                 features.remove(status.leader());
@@ -127,10 +125,11 @@ final class CommandForwarder {
         }
     }
 
-    /** Sends a read of an outdated term, which each release rejects. So an older leader differs from a lost link. */
-    private void probe(RaftStatus status) {
+    /** Asks for support, and adds a request that each release rejects. So an older leader differs from a lost link. */
+    private void probe(RaftStatus status, long nowNanos) {
         probesLeft = askedTerm != status.term() ? MAX_PROBES : probesLeft;
         askedTerm = status.term();
+        askForSupport(status, nowNanos);
         executor.send(new ReadIndexRequest(status.self(), status.leader(), 0, probesLeft));
     }
 
@@ -166,6 +165,9 @@ final class CommandForwarder {
             if (batches) {
                 forward(proposals.unanswered(status.term(), false), 0, true);
             }
+            if (batches && isUnconfirmed(status) && proposals.lastUnansweredId(status.term()) != 0) {
+                probe(status, nowNanos);
+            }
         }
         if (remote && !batches && !rests && !features.containsKey(status.leader()) && proposals.hasNext(status)) {
             askForSupport(status, nowNanos);
@@ -182,7 +184,9 @@ final class CommandForwarder {
         }
         if (!rests(nowNanos)) {
             boolean waits = batches && proposals.lastUnansweredId(status.term()) != 0;
-            dueNanos = waits ? Math.min(dueNanos, nowNanos + timing.electionTimeoutMinNanos()) : Long.MAX_VALUE;
+            boolean early = waits && isUnconfirmed(status) && askedTerm != status.term();
+            long patienceNanos = early ? timing.heartbeatIntervalNanos() : timing.electionTimeoutMinNanos();
+            dueNanos = waits ? Math.min(dueNanos, nowNanos + patienceNanos) : Long.MAX_VALUE;
         }
     }
 
@@ -222,9 +226,6 @@ final class CommandForwarder {
                     : new Forwarded.Commands(status.term(), firstId, previousId, commands);
             executor.send(ForwardedCodec.encode(status.self(), status.leader(), batch));
             from += commands.size();
-        }
-        if (!all.isEmpty() && isUnconfirmed(status) && (query || askedTerm != status.term())) {
-            probe(status);
         }
     }
 
