@@ -12,7 +12,7 @@
 
   <artifactId>jangada-test-support</artifactId>
   <name>Jangada test support</name>
-  <description>Free ports and seed counts for the tests of all modules. Not published.</description>
+  <description>Free ports, certificates and seed counts for the tests of all modules. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -8,6 +8,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
+import io.jangada.contract.OpenedParts;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
@@ -60,7 +61,7 @@ final class ClockDriftTest {
     private int leasePercent(UnaryOperator<HostBuilder> onHost, UnaryOperator<Jangada<?>> onGroup) throws IOException {
         LocalNetwork network = new LocalNetwork();
         List<SteppedHost> hosts = List.of(new SteppedHost(1), new SteppedHost(2));
-        try (Resources opened = new Resources()) {
+        try (OpenedParts opened = new OpenedParts()) {
             List<RaftNode<?>> nodes = new ArrayList<>();
             for (SteppedHost stepped : hosts) {
                 RaftHost host = onHost.apply(RaftHost.builder())

@@ -10,6 +10,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.contract.OpenedParts;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
@@ -43,7 +44,7 @@ class InterruptsTest {
     private static final byte[] LINE = {'a'};
 
     private final Path folder;
-    private final Resources opened = new Resources();
+    private final OpenedParts opened = new OpenedParts();
 
     InterruptsTest(@TempDir Path folder) {
         this.folder = folder;

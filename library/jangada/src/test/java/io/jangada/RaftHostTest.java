@@ -13,15 +13,13 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.WorkerPool;
 import io.jangada.ports.FreePorts;
+import io.jangada.ports.TestCertificate;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.x509.CertificateProfile;
-import io.jangada.transport.x509.KeyedCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -198,15 +196,10 @@ class RaftHostTest {
     @Test
     void groupsOverTlsSurviveTheLossOfAHost() throws IOException {
         List<String> addresses = FreePorts.addresses(3);
-        KeyedCertificate authority =
-                KeyedCertificate.selfSigned(CertificateProfile.authority("CA", Duration.ofDays(1)));
+        TestCertificate authority = TestCertificate.authority("CA");
         Path trusted = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());
         for (int id = 1; id <= 3; id++) {
-            KeyedCertificate own = authority.issue(CertificateProfile.tls(
-                    "node " + id,
-                    List.of("127.0.0.1"),
-                    EnumSet.of(CertificateProfile.Use.SERVER, CertificateProfile.Use.CLIENT),
-                    Duration.ofDays(1)));
+            TestCertificate own = authority.issue("node " + id);
             RaftHost host = start(RaftHost.builder()
                     .self(NodeId.of(id), addresses.get(id - 1))
                     .directory(folder.resolve("host" + id))

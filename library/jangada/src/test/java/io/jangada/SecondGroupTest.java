@@ -7,6 +7,7 @@ import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.NotLeaderException;
+import io.jangada.contract.OpenedParts;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
@@ -40,7 +41,7 @@ class SecondGroupTest {
 
     private final Path folder;
     private final List<String> addresses = FreePorts.addresses(3);
-    private Resources running = new Resources();
+    private final OpenedParts running = new OpenedParts();
 
     SecondGroupTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
@@ -49,7 +50,6 @@ class SecondGroupTest {
     @AfterEach
     void stopAll() throws IOException {
         running.close();
-        running = new Resources();
     }
 
     private RaftNode<String> start(int id, String data, boolean hosted, Timing timing) throws IOException {

@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.FreePorts;
+import io.jangada.ports.TestCertificate;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.x509.CertificateProfile;
-import io.jangada.transport.x509.CertificateProfile.Use;
-import io.jangada.transport.x509.KeyedCertificate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class TlsClusterTest {
-    private static final Duration DAY = Duration.ofDays(1);
-    private static final KeyedCertificate AUTHORITY =
-            KeyedCertificate.selfSigned(CertificateProfile.authority("Test CA", DAY));
+    private static final TestCertificate AUTHORITY = TestCertificate.authority("Test CA");
 
     private final Path folder;
     private final List<String> addresses;
@@ -48,8 +43,7 @@ class TlsClusterTest {
     }
 
     private PeerTls tls(int node) throws IOException {
-        KeyedCertificate own = AUTHORITY.issue(CertificateProfile.tls(
-                "node " + (node + 1), List.of("127.0.0.1"), Set.of(Use.SERVER, Use.CLIENT), DAY));
+        TestCertificate own = AUTHORITY.issue("node " + (node + 1));
         return PeerTls.ofFiles(
                 Files.writeString(folder.resolve(node + ".crt"), own.certificatePem()),
                 Files.writeString(folder.resolve(node + ".key"), own.keyPem()),

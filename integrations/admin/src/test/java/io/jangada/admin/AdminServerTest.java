@@ -15,13 +15,11 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.FreePorts;
-import io.jangada.transport.x509.CertificateProfile;
-import io.jangada.transport.x509.KeyedCertificate;
+import io.jangada.ports.TestCertificate;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -92,12 +90,8 @@ final class AdminServerTest {
         }
     }
 
-    private static void issue(Path folder, KeyedCertificate authority, String name) throws IOException {
-        KeyedCertificate issued = authority.issue(CertificateProfile.tls(
-                name,
-                List.of("127.0.0.1"),
-                Set.of(CertificateProfile.Use.SERVER, CertificateProfile.Use.CLIENT),
-                Duration.ofDays(90)));
+    private static void issue(Path folder, TestCertificate authority, String name) throws IOException {
+        TestCertificate issued = authority.issue(name);
         Files.writeString(folder.resolve(name + ".crt"), issued.certificatePem());
         Files.writeString(folder.resolve(name + ".key"), issued.keyPem());
     }
@@ -110,13 +104,12 @@ final class AdminServerTest {
     @Test
     @Tag("slow")
     void onlyAnAdministratorMayCall(@TempDir Path folder) throws IOException {
-        KeyedCertificate authority =
-                KeyedCertificate.selfSigned(CertificateProfile.authority("ca", Duration.ofDays(90)));
+        TestCertificate authority = TestCertificate.authority("ca");
         Path authorities = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());
         for (String name : List.of("server", "operator", "shop")) {
             issue(folder, authority, name);
         }
-        issue(folder, KeyedCertificate.selfSigned(CertificateProfile.authority("ca", Duration.ofDays(90))), "foreign");
+        issue(folder, TestCertificate.authority("ca"), "foreign");
         try (RaftNode<Long> node =
                         single(folder, 1, "127.0.0.1:" + FreePorts.next()).start();
                 AdminServer server = AdminServer.forNode(node)

@@ -120,14 +120,17 @@ final class GroupAdminTest {
             assertThatThrownBy(() ->
                             admin.changeMembership(GROUP, MembershipChange.of(new MembershipStep.Remove(NodeId.of(9)))))
                     .hasMessageContaining("has no member 9");
-            assertThatThrownBy(() -> GroupSurvey.requireSpace(NodeId.of(3), 10, 20))
-                    .hasMessageContaining("Free space");
             assertThatThrownBy(() -> GroupAdmin.of(List.of("127.0.0.1:" + FreePorts.next()))
                             .planBalance())
                     .hasMessageContaining("Cannot reach");
             assertThat(admin.members(GROUP).membership().members()).isEqualTo(ids(1, 2));
             assertThat(hosts.replicaCounts()).containsExactly(1, 1, 0);
         }
+    }
+
+    @Test
+    void aLackOfSpaceNamesTheRemedy() {
+        assertThatThrownBy(() -> GroupSurvey.requireSpace(NodeId.of(3), 10, 20)).hasMessageContaining("Free space");
     }
 
     @Test

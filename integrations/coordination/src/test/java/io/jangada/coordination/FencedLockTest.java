@@ -45,9 +45,18 @@ final class FencedLockTest {
                 .isExactlyInstanceOf(IllegalMonitorStateException.class)
                 .hasMessageContaining("lock/orders");
         assertThat(first.claims("")).isEmpty();
-        assertThat(first.instance.holds).isEmpty();
         assertThat(second.lock("orders").tryLock()).isTrue();
         assertThat(second.lock("orders").token()).isGreaterThan(token);
+    }
+
+    @Test
+    void theLastUnlockLeavesNoHoldInMemory() {
+        hold(first.lock("orders"));
+        hold(first.lock("orders"));
+        first.lock("orders").unlock();
+        first.lock("orders").unlock();
+        assertThatThrownBy(first.lock("orders")::unlock).isExactlyInstanceOf(IllegalMonitorStateException.class);
+        assertThat(first.instance.holds).isEmpty();
     }
 
     @Test

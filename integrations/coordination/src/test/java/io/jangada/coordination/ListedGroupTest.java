@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.MemberList;
 import io.jangada.api.NodeStatus;
 import io.jangada.ports.FreePorts;
+import io.jangada.ports.TestCertificate;
 import io.jangada.remote.RemoteTls;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.x509.CertificateProfile;
-import io.jangada.transport.x509.CertificateProfile.Use;
-import io.jangada.transport.x509.KeyedCertificate;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -21,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -128,10 +125,8 @@ final class ListedGroupTest {
     @Test
     @Tag("slow")
     void membersWithTlsAcceptClientsOnlyWithTls() throws Exception {
-        Duration day = Duration.ofDays(1);
-        KeyedCertificate signer = KeyedCertificate.selfSigned(CertificateProfile.authority("ca", day));
-        KeyedCertificate own =
-                signer.issue(CertificateProfile.tls("n", List.of("127.0.0.1"), Set.of(Use.SERVER, Use.CLIENT), day));
+        TestCertificate signer = TestCertificate.authority("ca");
+        TestCertificate own = signer.issue("n");
         Path authority = Files.writeString(folder.resolve("ca.crt"), signer.certificatePem());
         Path certificate = Files.writeString(folder.resolve("n.crt"), own.certificatePem());
         Path key = Files.writeString(folder.resolve("n.key"), own.keyPem());

@@ -43,7 +43,7 @@ final class RealGroupTest {
     void close() {
         started.stream()
                 .map(instance -> onThread("close", () -> {
-                    instance.close(Duration.ZERO);
+                    instance.close();
                     return instance;
                 }))
                 .toList()
@@ -51,7 +51,10 @@ final class RealGroupTest {
     }
 
     private static CoordinationBuilder patient() {
-        return Coordination.builder().timeToLive(Duration.ofHours(1)).requestTimeout(Duration.ofMinutes(1));
+        return Coordination.builder()
+                .timeToLive(Duration.ofHours(1))
+                .requestTimeout(Duration.ofMinutes(1))
+                .gracePeriod(Duration.ZERO);
     }
 
     private Coordination start(CoordinationBuilder builder) throws IOException {
@@ -83,7 +86,7 @@ final class RealGroupTest {
                 try {
                     lock.unlock();
                 } catch (IllegalMonitorStateException ended) {
-                    assertThat(instance.instance.holds).isEmpty();
+                    assertThatThrownBy(lock::token).isExactlyInstanceOf(IllegalMonitorStateException.class);
                 }
             }
         }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.ReadLevel;
+import io.jangada.ports.TestCertificate;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.x509.CertificateProfile;
@@ -33,9 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class RemoteTlsTest {
-    private static final Duration DAY = Duration.ofDays(1);
-    private static final KeyedCertificate TRUSTED = KeyedCertificate.selfSigned(CertificateProfile.authority("A", DAY));
-    private static final KeyedCertificate OTHER = KeyedCertificate.selfSigned(CertificateProfile.authority("B", DAY));
+    private static final TestCertificate TRUSTED = TestCertificate.authority("A");
+    private static final TestCertificate OTHER = TestCertificate.authority("B");
 
     private final ServedGroup group = new ServedGroup(1);
     private final Path folder;
@@ -51,9 +51,8 @@ class RemoteTlsTest {
         group.close();
     }
 
-    private RemoteTls tls(KeyedCertificate signer, String host, boolean mutual) throws IOException {
-        KeyedCertificate own =
-                signer.issue(CertificateProfile.tls(host, List.of(host), Set.of(Use.SERVER, Use.CLIENT), DAY));
+    private RemoteTls tls(TestCertificate signer, String host, boolean mutual) throws IOException {
+        TestCertificate own = host.equals("127.0.0.1") ? signer.issue(host) : signer.issueForHost(host);
         Path certificate = Files.writeString(Files.createTempFile(folder, "", ".crt"), own.certificatePem());
         Path key = Files.writeString(Files.createTempFile(folder, "", ".key"), own.keyPem());
         return mutual ? RemoteTls.mutual(certificate, key, authority) : RemoteTls.serving(certificate, key);
@@ -141,21 +140,23 @@ class RemoteTlsTest {
     void anExpiredCertificateResumesNoSession() throws Exception {
         TlsFiles lasting = requireNonNull(tls(TRUSTED, "127.0.0.1", true).files);
         InetSocketAddress withFiles = serve(tls(TRUSTED, "127.0.0.1", true));
-        InetSocketAddress withContext = serve(contextOf(lasting));
-        RemoteTls lastingClient = contextOf(lasting);
+        InetSocketAddress withContext = serve(Contexts.of(lasting));
+        RemoteTls lastingClient = Contexts.of(lasting);
         // The first handshake of a process is slow.
         propose(withFiles, lastingClient);
 
         Instant end = Instant.now().plusSeconds(5);
-        KeyedCertificate own = TRUSTED.issue(CertificateProfile.tls(
+        KeyedCertificate signer =
+                new KeyedCertificate(TRUSTED.certificate(), TRUSTED.keys().getPrivate());
+        KeyedCertificate own = signer.issue(CertificateProfile.tls(
                 "short", List.of("127.0.0.1"), Set.of(Use.SERVER, Use.CLIENT), Duration.ofSeconds(5)));
         TlsFiles expiring = new TlsFiles(
                 Files.writeString(folder.resolve("short.crt"), own.certificatePem()),
                 Files.writeString(folder.resolve("short.key"), own.keyPem()),
                 authority,
                 null);
-        RemoteTls expiringClient = contextOf(expiring);
-        InetSocketAddress expiringServer = serve(contextOf(expiring));
+        RemoteTls expiringClient = Contexts.of(expiring);
+        InetSocketAddress expiringServer = serve(Contexts.of(expiring));
         List<ThrowingCallable> connections = List.of(
                 () -> propose(withFiles, expiringClient),
                 () -> propose(withContext, expiringClient),
@@ -165,10 +166,6 @@ class RemoteTlsTest {
         connections.forEach(connection -> assertThatThrownBy(connection).hasMessageContaining("Cannot reach"));
     }
 
-    private static RemoteTls contextOf(TlsFiles files) throws IOException {
-        return RemoteTls.ofContext(TlsCredentials.read(files).context(), true);
-    }
-
     @Test
     void unusableSettingsAreExplained() {
         Path missing = folder.resolve("missing.crt");
@@ -176,5 +173,12 @@ class RemoteTlsTest {
         assertThatThrownBy(() -> serve(RemoteTls.serving(missing, missing))).hasMessageContaining("missing.crt");
         assertThatThrownBy(() -> propose(group.serve(1), RemoteTls.serving(missing, missing)))
                 .hasMessageContaining("needs the authorities");
+    }
+
+    /** A separate class, so that the tests with files do not depend on the internal {@code TlsFiles}. */
+    private static final class Contexts {
+        static RemoteTls of(TlsFiles files) throws IOException {
+            return RemoteTls.ofContext(TlsCredentials.read(files).context(), true);
+        }
     }
 }

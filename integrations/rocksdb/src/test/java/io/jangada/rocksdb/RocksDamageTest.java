@@ -12,7 +12,6 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
-import io.jangada.api.internal.FolderTree;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -176,7 +176,11 @@ final class RocksDamageTest {
                 damageAfterBackup(node, "delete " + database);
             }
             assertThatThrownBy(() -> one.group(GROUP).start()).hasMessageContaining("delete " + database);
-            FolderTree.delete(database);
+            try (Stream<Path> files = Files.walk(database)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
             RaftNode<?> node = one.group(GROUP).start();
             assertThat(node.propose(value(), MINUTE).join()).isEqualTo("12");
             assertThat(node.takeSnapshot().join().inFiles()).isTrue();

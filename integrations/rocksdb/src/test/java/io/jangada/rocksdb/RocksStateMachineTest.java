@@ -10,11 +10,11 @@ import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateSnapshot;
-import io.jangada.api.internal.FolderTree;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.testkit.conformance.ConformanceSuite;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,7 +112,7 @@ final class RocksStateMachineTest {
                         .isEqualTo("42");
                 assertThat(host.remove(GROUP)).isTrue();
             }
-            assertThat(FolderTree.list(folder.resolve("state"))).hasSize(1);
+            assertThat(filesIn(folder.resolve("state"))).hasSize(1);
         }
     }
 
@@ -147,7 +148,7 @@ final class RocksStateMachineTest {
                         .containsEntry("n", "" + index)
                         .containsKey("k" + index);
                 assertThat(machine.storedSessions()).containsOnlyKeys("s-" + index);
-                assertThat(FolderTree.list(folder.resolve("1"))).hasSize(1);
+                assertThat(filesIn(folder.resolve("1"))).hasSize(1);
             }
         }
     }
@@ -162,10 +163,16 @@ final class RocksStateMachineTest {
             }
             int unwritten = 0;
             for (int group = 1; group <= 40; group++) {
-                List<Path> files = FolderTree.list(folder.resolve(new GroupId(group) + "/0"));
+                List<Path> files = filesIn(folder.resolve(new GroupId(group) + "/0"));
                 unwritten += files.stream().anyMatch(file -> file.toString().endsWith(".sst")) ? 0 : 1;
             }
             assertThat(unwritten).isBetween(1, 16);
+        }
+    }
+
+    private static List<Path> filesIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.sorted().toList();
         }
     }
 }

@@ -10,17 +10,14 @@ import io.jangada.coordination.CoordinationExtension;
 import io.jangada.coordination.Election;
 import io.jangada.coordination.FencedLock;
 import io.jangada.ports.FreePorts;
+import io.jangada.ports.TestCertificate;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.x509.CertificateProfile;
-import io.jangada.transport.x509.CertificateProfile.Use;
-import io.jangada.transport.x509.KeyedCertificate;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -401,16 +398,15 @@ class CoordinationStarterTest {
         assertThat(group.instance("second").map("shedlock").entries()).isEmpty();
     }
 
-    private static SslBundle bundle(KeyedCertificate signer) throws Exception {
-        KeyedCertificate own = signer.issue(
-                CertificateProfile.tls("n", List.of("127.0.0.1"), Set.of(Use.SERVER, Use.CLIENT), Duration.ofDays(1)));
+    private static SslBundle bundle(TestCertificate signer) throws Exception {
+        TestCertificate own = signer.issue("n");
         return SslBundle.of(new PemSslStoreBundle(
                 PemSslStoreDetails.forCertificate(own.certificatePem()).withPrivateKey(own.keyPem()),
                 PemSslStoreDetails.forCertificate(signer.certificatePem())));
     }
 
     private static SslBundle bundle() throws Exception {
-        return bundle(KeyedCertificate.selfSigned(CertificateProfile.authority("ca", Duration.ofDays(1))));
+        return bundle(TestCertificate.authority("ca"));
     }
 
     private static SpringApplicationBuilder with(SslBundle bundle) {

@@ -172,7 +172,7 @@ class StarterTest {
             for (int i = 0; i < 1_000; i++) {
                 open.add(tickets.next());
             }
-            application.getBean(GracefulShutdown.class).stop();
+            application.stop();
             assertThat(open).allSatisfy(future -> assertThat(future).isCompleted());
         }
         try (var application = start(Tickets.class, "management.health.jangada.enabled=false")) {

@@ -13,11 +13,9 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.Witness;
 import io.jangada.ports.FreePorts;
+import io.jangada.ports.TestCertificate;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.x509.CertificateProfile;
-import io.jangada.transport.x509.CertificateProfile.Use;
-import io.jangada.transport.x509.KeyedCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -103,10 +100,8 @@ class MemberListTest {
 
     @Test
     void aGroupFormsOnlyWithAllAddressesAndSurvivesARollingDeploymentWithoutVolumes() throws Exception {
-        Duration day = Duration.ofDays(1);
-        KeyedCertificate authority = KeyedCertificate.selfSigned(CertificateProfile.authority("CA", day));
-        KeyedCertificate own = authority.issue(
-                CertificateProfile.tls("node", List.of("127.0.0.1"), Set.of(Use.SERVER, Use.CLIENT), day));
+        TestCertificate authority = TestCertificate.authority("CA");
+        TestCertificate own = authority.issue("node");
         PeerTls tls = PeerTls.ofFiles(
                 Files.writeString(folder.resolve("crt"), own.certificatePem()),
                 Files.writeString(folder.resolve("key"), own.keyPem()),
