@@ -1,0 +1,5 @@
+/** Tests of the promises of the manual. Later releases run them unchanged, so they use only exported packages. */
+@NullMarked
+package io.jangada.micrometer.contract;
+
+import org.jspecify.annotations.NullMarked;

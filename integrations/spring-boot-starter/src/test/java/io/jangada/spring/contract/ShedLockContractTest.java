@@ -1,0 +1,98 @@
+package io.jangada.spring.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.coordination.Coordination;
+import io.jangada.coordination.SharedMap;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * The promises of {@code docs/library/coordination/spring.md} for ShedLock. The tests share one application, and use
+ * different names. They move the clock of ShedLock instead of waiting.
+ */
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ShedLockContractTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Application {}
+
+    private final ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
+            .properties(
+                    "spring.main.banner-mode=off",
+                    "jangada-coordination.alone=true",
+                    "jangada-coordination.request-timeout=1m",
+                    "jangada-coordination.grace-period=0")
+            .run();
+    private final LockProvider provider = application.getBean(LockProvider.class);
+
+    @AfterEach
+    void resetClock() {
+        ClockProvider.setClock(Clock.systemUTC());
+    }
+
+    @AfterAll
+    void close() {
+        application.close();
+    }
+
+    private static void afterMinutes(int minutes) {
+        ClockProvider.setClock(Clock.offset(Clock.systemUTC(), Duration.ofMinutes(minutes)));
+    }
+
+    private Optional<SimpleLock> lock(String name, Duration atLeast) {
+        return provider.lock(new LockConfiguration(ClockProvider.now(), name, HOUR, atLeast));
+    }
+
+    @Test
+    void aLockIsAnEntryOfTheMapUntilItsUnlock() {
+        SharedMap map = application.getBean(Coordination.class).map("shedlock");
+        SimpleLock held = lock("plain", Duration.ZERO).orElseThrow();
+        assertThat(lock("plain", Duration.ZERO)).isEmpty();
+        assertThat(map.entries()).containsKey("plain");
+        held.unlock();
+        lock("plain", Duration.ZERO).orElseThrow().unlock();
+    }
+
+    @Test
+    void lockAtLeastForOutlastsTheUnlock() {
+        lock("least", Duration.ofMinutes(30)).orElseThrow().unlock();
+        afterMinutes(20);
+        assertThat(lock("least", Duration.ZERO)).isEmpty();
+        afterMinutes(40);
+        lock("least", Duration.ZERO).orElseThrow().unlock();
+    }
+
+    @Test
+    void lockAtMostForEndsALockUnlessItIsExtended() {
+        SimpleLock late = lock("most", Duration.ZERO).orElseThrow();
+        SimpleLock extended = lock("extended", Duration.ZERO)
+                .orElseThrow()
+                .extend(HOUR.multipliedBy(2), Duration.ZERO)
+                .orElseThrow();
+        afterMinutes(70);
+        SimpleLock next = lock("most", Duration.ZERO).orElseThrow();
+        late.unlock();
+        assertThat(lock("most", Duration.ZERO)).isEmpty();
+        assertThat(lock("extended", Duration.ZERO)).isEmpty();
+        next.unlock();
+        extended.unlock();
+    }
+}
