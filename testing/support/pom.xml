@@ -12,7 +12,7 @@
 
   <artifactId>jangada-test-support</artifactId>
   <name>Jangada test support</name>
-  <description>Free ports, seed counts and the time limit for the tests of all modules. Not published.</description>
+  <description>Free ports, certificates, seed counts and a time limit for all tests. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
