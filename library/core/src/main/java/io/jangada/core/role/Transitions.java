@@ -20,8 +20,8 @@ import io.jangada.core.model.NodeId;
  *   Follower ---- majority has lost the leader ({@link EarlyPreVote}) ----> Candidate
  * </pre>
  *
- * The term rises by one on each transition to Candidate. On a transition to Follower it rises to the higher term that
- * was received, if any. No other transition changes it.
+ * The term rises to {@link Context#electionTerm} on each transition to Candidate. On a transition to Follower it rises
+ * to the higher term that was received, if any. No other transition changes it.
  */
 final class Transitions {
     private final Context context;

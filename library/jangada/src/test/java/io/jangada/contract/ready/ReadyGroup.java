@@ -93,7 +93,7 @@ final class ReadyGroup implements AutoCloseable {
                 builder.peer(id(peer).value(), "n" + peer + ":1");
             }
         }
-        nodes.put(member, builder.start());
+        nodes.put(member, (member > 3 ? builder.join() : builder).start());
         return node(member);
     }
 

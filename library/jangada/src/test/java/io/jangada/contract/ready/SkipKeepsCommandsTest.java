@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.StateMachine;
+import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import java.io.IOException;
@@ -24,7 +25,7 @@ class SkipKeepsCommandsTest {
     private static final String REFUSAL = "cannot skip the command";
 
     private final ReadyGroup group;
-    private final AtomicReferenceArray<String> states = new AtomicReferenceArray<>(4);
+    private final AtomicReferenceArray<String> states = new AtomicReferenceArray<>(5);
 
     SkipKeepsCommandsTest(@TempDir Path folder) {
         group = new ReadyGroup(folder);
@@ -169,6 +170,26 @@ class SkipKeepsCommandsTest {
                 .changeMembership(MembershipChange.of(new MembershipStep.Remove(group.id(3))), Duration.ofMinutes(1));
         await(() -> group.node(1).status().ready());
         assertThat(group.send(2, "a")).isEqualTo("a");
+    }
+
+    @Test
+    void theReplacementOfALostMemberTakesItsPlaceInASkip() throws Exception {
+        String setting = failWithoutTheThird();
+        restart(List.of(4), true, setting);
+        MembershipStep replacement = new MembershipStep.Replace(group.id(4), MemberInfo.at("n4:1"), group.id(3));
+        group.node(1).changeMembership(MembershipChange.of(replacement), Duration.ofMinutes(1));
+        restart(List.of(4), true, settingIn(errorOf(4)));
+        assertThat(group.send(4, "a")).isEqualTo("a");
+    }
+
+    @Test
+    void theErrorWarnsOfACommandThatAnEarlierRunMayHaveAcknowledged() throws Exception {
+        restart(ALL, false, "");
+        for (int member : ALL) {
+            group.send(member, "!");
+        }
+        restart(List.of(1), true, "");
+        assertThat(errorOf(1)).contains("acknowledged");
     }
 
     @Test

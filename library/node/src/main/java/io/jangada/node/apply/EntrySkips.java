@@ -45,6 +45,8 @@ public final class EntrySkips {
     private static final String PROPERTY = "jangada.skipEntries";
     private static final String FIND = "find";
     private static final Pattern MARK = Pattern.compile("SKIPPED-(\\d{1,18})-(\\d{1,18})");
+    private static final String REPLAY_WARNING = "An earlier run may have applied and acknowledged this command. If so,"
+            + " a skip loses it: restore the code and the files of that run instead. ";
 
     private final GroupId group;
     private final LogReads log;
@@ -133,8 +135,9 @@ public final class EntrySkips {
             return "To find the command and skip it," + option + settingWith(FIND);
         }
         String code = codeOf(command);
+        boolean replayed = command.index() <= lastAtStart && !failures.contains(code);
         writer.execute(() -> failures.add(command.index(), code));
-        return "If all members fail at this entry, you can skip it instead:" + option
+        return (replayed ? REPLAY_WARNING : "") + "If all members fail at this entry, you can skip it instead:" + option
                 + (marks.hasFolder() ? settingWith(code) : settingWith(code, ownCodeOf(command)));
     }
 

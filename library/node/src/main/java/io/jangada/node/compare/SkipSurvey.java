@@ -9,6 +9,7 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Event;
 import io.jangada.node.request.Inbox;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -119,7 +120,7 @@ public final class SkipSurvey {
                 .toList();
     }
 
-    private void decide(Waiting own, Turn turn, boolean warns) {
+    private void decide(Waiting own, Turn turn, boolean ends) {
         List<NodeId> wanting = membersThat(answer -> answer == WAITS || answer == FAILED, turn);
         if (wantedIndex != own.index
                 && 2 * wanting.size() > Turn.withState(turn.members()).size()) {
@@ -128,7 +129,11 @@ public final class SkipSurvey {
         }
         RaftStatus status = turn.raft().status();
         LogPosition attempt = new LogPosition(own.index, status.term());
-        List<NodeId> missing = membersThat(answer -> answer != FAILED, turn);
+        List<NodeId> missing = new ArrayList<>(membersThat(answer -> answer != FAILED, turn));
+        // A replacement gets its vote only after the command, so its failure stands for the silent member.
+        missing.removeIf(member -> ends
+                && !answers.containsKey(member)
+                && turn.members().promotions().containsValue(member));
         boolean agreed = missing.isEmpty();
         // A second record would stop the members that have passed the first. So all earlier terms must be searched.
         boolean isFirst = own.searchedTerm == status.term() && !recorded.equals(attempt);
@@ -137,7 +142,7 @@ public final class SkipSurvey {
             turn.loop().step(own.append);
             recorded = turn.raft().status().lastIndex() > status.lastIndex() ? attempt : recorded;
             turn.loop().step(new Event.Reserve(false));
-        } else if (warns && !agreed && turn.nowNanos() >= warnAtNanos) {
+        } else if (ends && !agreed && turn.nowNanos() >= warnAtNanos) {
             warnAtNanos = turn.nowNanos() + WARNING_NANOS;
             LOG.warn(
                     inGroup("node {} cannot skip the command at index {} yet: {} do not wait there after a failure,"

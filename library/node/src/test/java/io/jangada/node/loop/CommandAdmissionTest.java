@@ -19,11 +19,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +35,9 @@ class CommandAdmissionTest {
     private static final Duration SHORT = Duration.ofMillis(1);
 
     private final AtomicLong nowNanos = new AtomicLong();
-    private final AtomicReference<Runnable> atNextTime = new AtomicReference<>(() -> {});
+    /** The other threads of the node read the clock too. */
+    private final Map<Thread, Runnable> atNextTime = new ConcurrentHashMap<>();
+
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     private final NodeConfig config = NodeConfig.of(RaftConfig.of(EffectHarness.SELF, EffectHarness.MEMBERSHIP));
     private final LocalNode<String> node = LocalNode.assemble(
@@ -45,7 +49,7 @@ class CommandAdmissionTest {
     private final byte[] mebibyte = new byte[1 << 20];
 
     private long nanoTime() {
-        atNextTime.getAndSet(() -> {}).run();
+        Optional.ofNullable(atNextTime.remove(Thread.currentThread())).ifPresent(Runnable::run);
         return nowNanos.get();
     }
 
@@ -118,7 +122,7 @@ class CommandAdmissionTest {
     void concurrentCallersDoNotExceedTheLimit() throws Exception {
         CompletableFuture<String> overtaken = loop.submit(() -> {
                     // A call reads the clock between its admission and the queue.
-                    atNextTime.set(() -> node.proposeAll(Collections.nCopies(64, mebibyte)));
+                    atNextTime.put(Thread.currentThread(), () -> node.proposeAll(Collections.nCopies(64, mebibyte)));
                     return node.propose(mebibyte);
                 })
                 .get();
