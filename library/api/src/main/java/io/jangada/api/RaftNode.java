@@ -93,11 +93,17 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
     /**
      * Replicates several commands, which costs less than a call for each of them.
      *
-     * <p>Each command has an outcome of its own, and they take effect in the order of the list. If this node leads, no
-     * other command comes between them. During a leadership transfer they wait, and the next leader gets them in one
-     * message. They fail with a {@link io.jangada.api.error.NotLeaderException} if they are lost from the log of a
-     * deposed leader, or if the leadership moves first and they exceed one message: 4,096 commands, or the larger of
-     * {@code maxCommandBytes} and {@code maxAppendBytes}.
+     * <p>Each command has an outcome of its own, and they take effect in the order of the list.
+     *
+     * <ul>
+     *   <li>If this node appends them as the leader, no other command comes between them.
+     *   <li>If its leadership moves first, it forwards them to the next leader. They stay together if they fit into one
+     *       message: 4,096 commands, and the larger of {@code maxCommandBytes} and {@code maxAppendBytes}. Otherwise
+     *       other commands can come between them, as in the batch of a follower.
+     *   <li>A leader without ordered commands (before release 0.6.0) gets single commands, so others can come between.
+     *   <li>If this node led at the call, commands that are lost from the log of a deposed leader fail with a
+     *       {@link io.jangada.api.error.NotLeaderException}.
+     * </ul>
      *
      * @param commands the commands, which are copied
      * @return the futures of the commands, in the order of the list

@@ -3,7 +3,6 @@ package io.jangada.contract.order;
 import static io.jangada.contract.order.SteppedMembers.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.error.NotLeaderException;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.node.LocalNode;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,13 +64,15 @@ class BatchAtTransferTest {
         }
     }
 
-    @Test
-    void aBatchThatNoMessageCanHoldFailsWithoutEffect() {
-        List<CompletableFuture<Long>> batch = leader.proposeAll(Collections.nCopies(5_000, new byte[1]));
+    @ParameterizedTest
+    @CsvSource({"5000, 1", "12, 200000"})
+    void aBatchThatExceedsOneMessageTakesEffectInOrder(int size, int bytes) {
+        List<CompletableFuture<Long>> batch = leader.proposeAll(Collections.nCopies(size, new byte[bytes]));
         members.lost = message -> false;
-        members.pass(500);
-        assertThat(batch).allSatisfy(result -> assertThat(
-                        result.handle((index, failure) -> failure).getNow(null))
-                .isInstanceOf(NotLeaderException.class));
+        members.passUntil(batch.get(size - 1)::isDone);
+        assertThat(target.status().raft().leads()).isTrue();
+        assertThat(batch.stream().map(result -> result.getNow(0L)).toList())
+                .doesNotContain(0L)
+                .isSorted();
     }
 }

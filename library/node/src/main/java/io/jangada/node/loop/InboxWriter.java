@@ -10,7 +10,6 @@ import io.jangada.api.ResultAt;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.GroupScope;
-import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Limits;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
@@ -162,18 +161,14 @@ public final class InboxWriter<R> {
         return futures;
     }
 
-    /** Keeps other commands out of the batch of a leader. The next leader can do that only within one message. */
+    /** Marks the batch of a leader. If it exceeds one message, each command is a unit, so that it can be forwarded. */
     private void keepTogether(List<Request.Propose<R>> batch, long weight) {
-        RaftStatus status = parts.loop().status().raft();
-        if (status.leads() && batch.size() > 1) {
+        if (parts.loop().status().raft().leads() && batch.size() > 1) {
             Limits limits = config.raft().limits();
             boolean fits = batch.size() <= ForwardedCodec.MAX_COUNT
                     && weight <= Math.max(limits.maxAppendBytes(), limits.maxCommandBytes());
             Object unit = new Object();
-            for (Request.Propose<R> command : batch) {
-                command.unit = unit;
-                command.boundTerm = fits ? 0 : status.term();
-            }
+            batch.forEach(command -> command.unit = fits ? unit : command);
         }
     }
 

@@ -90,7 +90,7 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** The next command of the same batch; null if there is none. */
         private @Nullable Propose<R> next;
 
-        /** Identifies the commands that no other command may come between; null for an independent command. */
+        /** Identifies the commands that share a message and are appended at most once; null for a plain command. */
         public @Nullable Object unit;
         /** True if the previous command of this node has the same {@link #unit}. */
         boolean continuesUnit;

@@ -5,7 +5,10 @@ import io.jangada.api.ResultAt;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.config.Limits;
+import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
+import io.jangada.core.replication.ForwardedCodec;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.SimRandom;
@@ -149,7 +152,8 @@ final class SimProposals {
             boolean tooLarge = maxBytes <= 16 << 10 && chance.chance(0.02);
             commands.add(tooLarge ? next(Kind.NOTE, 0, new byte[maxBytes]) : note());
         }
-        boolean leads = process.node().status().raft().leads();
+        RaftStatus status = process.node().status().raft();
+        boolean fits = fitsOneMessage(commands, process.machine().config().limits());
         List<CompletableFuture<Long>> results = process.client().proposeAll(commands);
         for (int i = 0; i < size; i++) {
             boolean tooLarge = commands.get(i).length > maxBytes;
@@ -160,10 +164,20 @@ final class SimProposals {
         process.expectEnd(
                 "proposeAll of " + size, all, process.expectedSettings().requestTimeout());
         process.then(all, (nothing, failure) -> {
-            if (leads && !world.order().hadOlderLeader(process.id())) {
-                requireConsecutive(process, results);
+            if (status.leads()) {
+                boolean oneMessage = fits && !world.order().hadOlderLeader(process.id());
+                requireConsecutive(process, results, status.term(), oneMessage);
             }
         });
+    }
+
+    private static boolean fitsOneMessage(List<byte[]> commands, Limits limits) {
+        long weight = commands.stream()
+                .filter(command -> command.length <= limits.maxCommandBytes())
+                .mapToLong(command -> Entry.weightOf(command.length))
+                .sum();
+        return commands.size() <= ForwardedCodec.MAX_COUNT
+                && weight <= Math.max(limits.maxAppendBytes(), limits.maxCommandBytes());
     }
 
     private int batchSize(ObservedProcess process) {
@@ -183,13 +197,17 @@ final class SimProposals {
         }
     }
 
-    /** Checks the successful commands of a batch whose node led at the call. */
-    private void requireConsecutive(ObservedProcess process, List<CompletableFuture<Long>> results) {
+    /** Checks the successful commands of a batch whose node led in this term. A later leader needs one message. */
+    private void requireConsecutive(
+            ObservedProcess process, List<CompletableFuture<Long>> results, long term, boolean oneMessage) {
         long previous = 0;
         int succeeded = 0;
         for (CompletableFuture<Long> result : results) {
             long index = result.isCompletedExceptionally() ? 0 : result.join();
-            if (previous > 0 && index > 0 && index != previous + 1) {
+            if (previous > 0
+                    && index > 0
+                    && index != previous + 1
+                    && (oneMessage || world.checks().committedTerm(previous) == term)) {
                 process.report(
                         "BatchOrder",
                         "leads, and applies a command of a batch at " + index + " and the one before it at "
