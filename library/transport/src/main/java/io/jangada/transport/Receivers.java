@@ -4,6 +4,7 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
+import io.jangada.api.internal.HostReceiver;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
@@ -85,7 +86,7 @@ final class Receivers {
 
     /** Returns whether these are the groups of a host. Its heartbeats show which groups run on a peer. */
     boolean isHost() {
-        return byGroup.containsKey(HOST);
+        return HostReceiver.isHost(byGroup.get(HOST));
     }
 
     boolean hasOtherThan(GroupId group) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /** A receiver that handles the messages itself, and passes all other calls to another receiver. */
 @ReadsExtensions
 public abstract class ForwardingReceiver implements MessageReceiver {
-    private final MessageReceiver receiver;
+    final MessageReceiver receiver;
 
     protected ForwardingReceiver(MessageReceiver receiver) {
         this.receiver = receiver;

@@ -95,7 +95,7 @@ class GroupsOnOneConnectionTest {
         node.propose(new byte[100_000]).thenRun(() -> upload(node));
     }
 
-    /** Starts both groups, with their leaders in the first process. */
+    /** Starts both groups, with their leaders in the first process. Only a host reserves the group id 0. */
     private void start(Path folder, Timing timing) throws IOException {
         Map<NodeId, InetSocketAddress> links = new TreeMap<>();
         List<ServerSocket> sockets = new ArrayList<>();
@@ -117,7 +117,7 @@ class GroupsOnOneConnectionTest {
                     Limits.DEFAULT,
                     SnapshotLimits.DEFAULT,
                     Options.DEFAULT);
-            orders.add(start(folder, config, 1, transport));
+            orders.add(start(folder, config, 0, transport));
             files.add(start(folder, config, 2, transport));
         }
         CompletableFuture<NodeId> first = orders.get(0).requestTransfer(NodeId.of(1), LIMIT);

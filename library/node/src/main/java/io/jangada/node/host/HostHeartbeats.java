@@ -2,9 +2,9 @@ package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
+import io.jangada.api.internal.HostReceiver;
 import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.Clock;
-import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.ExtensionCodec;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * groups, and replaces the heartbeats of the idle ones.
  */
 @ReadsExtensions
-public final class HostHeartbeats extends SignalledWorker implements MessageReceiver {
+public final class HostHeartbeats extends SignalledWorker implements HostReceiver {
     /** The group id of the heartbeats. No node can use it. */
     public static final GroupId GROUP = new GroupId(0);
 
