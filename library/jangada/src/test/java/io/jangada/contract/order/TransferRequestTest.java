@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls of {@code requestTransfer}. */
 class TransferRequestTest {
@@ -134,10 +136,25 @@ class TransferRequestTest {
     }
 
     @Test
-    void abortTransferSparesALaterRequest() {
+    void anAbortIsNotLostIfOperationsAreRejected() {
+        CompletableFuture<NodeId> request = waitingRequestAt(follower);
+        for (int i = 0; i < 1_000; i++) {
+            follower.requestTransfer(idOf(leader), LIMIT);
+        }
         follower.abortTransfer();
-        CompletableFuture<NodeId> request = follower.requestTransfer(idOf(follower), LIMIT);
-        members.passUntil(request::isDone);
+        members.pass(10);
+        assertFails(request, TransferOutcome.ABORTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void abortTransferSparesALaterRequest(boolean leads, boolean direct) {
+        LocalNode<Long> node = leads ? leader : follower;
+        node.propose(new byte[1]);
+        node.abortTransfer();
+        CompletableFuture<NodeId> request =
+                direct ? node.transferLeadership(idOf(follower), LIMIT) : node.requestTransfer(idOf(follower), LIMIT);
+        members.pass(100);
         assertThat(request).isCompletedWithValue(idOf(follower));
     }
 }

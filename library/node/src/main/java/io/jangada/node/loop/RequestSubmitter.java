@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 final class RequestSubmitter<R> {
     private static final int REQUESTS_PER_TURN = 4096;
     private static final int MAX_ANSWERS = 10_000;
-    private static final Event ABORT = new Event.AbortTransfer();
 
     private final NodeConfig config;
     private final NodeLoop<R> loop;
@@ -191,10 +190,11 @@ final class RequestSubmitter<R> {
     }
 
     private void takeOperations() {
-        // First, so that the operations before the abort are taken too.
-        boolean aborts = inbox.pollAbortTransfer();
         for (GroupOperation next = inbox.pollOperation(); next != null; next = inbox.pollOperation()) {
-            if (requests.hasRoomForOperation()) {
+            if (next instanceof GroupOperation.Abort) {
+                requests.transfers().abort();
+                loop.step(next.event());
+            } else if (requests.hasRoomForOperation()) {
                 requests.add(next);
                 if (next instanceof GroupOperation.Change change && loop.readiness.survey != null) {
                     loop.readiness.survey.requested(change.change);
@@ -203,10 +203,6 @@ final class RequestSubmitter<R> {
             } else {
                 next.fail(RequestErrors.overloaded());
             }
-        }
-        if (aborts) {
-            requests.transfers().abort(inbox::isAborted);
-            loop.step(ABORT);
         }
     }
 
@@ -258,7 +254,7 @@ final class RequestSubmitter<R> {
         RaftStatus status = loop.raftStatus();
         // A witness serves no reads.
         transfer.knowsMembers |= applier.isWitness();
-        if (inbox.isAborted(transfer) || !requests.transfers().needsRequest(transfer, status)) {
+        if (!requests.transfers().needsRequest(transfer, status)) {
             return;
         }
         if (OpenTransfers.isBadTarget(transfer.target, status)) {
@@ -288,7 +284,6 @@ final class RequestSubmitter<R> {
         for (GroupOperation next = inbox.pollOperation(); next != null; next = inbox.pollOperation()) {
             next.fail(why.get());
         }
-        inbox.pollAbortTransfer();
     }
 
     /** Returns whether {@link #notSent} handles the loss of a message. Thread-safe. */

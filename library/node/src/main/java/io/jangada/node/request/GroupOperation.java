@@ -13,9 +13,6 @@ public abstract sealed class GroupOperation extends Request {
     /** The commit index of this node at the latest submission. */
     public long committedBefore;
 
-    /** The number of calls of {@code abortTransfer} before this operation. */
-    int earlierAborts;
-
     private GroupOperation(long deadlineNanos) {
         super(deadlineNanos);
     }
@@ -86,6 +83,23 @@ public abstract sealed class GroupOperation extends Request {
         @Override
         public RequestFuture<?> future() {
             return future;
+        }
+    }
+
+    /** Aborts the transfers that were queued before it. It has no result. */
+    public static final class Abort extends GroupOperation {
+        Abort() {
+            super(0);
+        }
+
+        @Override
+        public Event event() {
+            return new Event.AbortTransfer();
+        }
+
+        @Override
+        public RequestFuture<?> future() {
+            return new RequestFuture<>();
         }
     }
 

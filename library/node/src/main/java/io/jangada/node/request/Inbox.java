@@ -76,7 +76,7 @@ public final class Inbox<R> {
 
     private final Queue<Ordered<R>> proposals = new MpscUnboundedAtomicArrayQueue<>(CHUNK);
     private final Queue<Request.Read<?>> reads;
-    private final Queue<GroupOperation> operations = new MpscChunkedAtomicArrayQueue<>(4, MAX_OPERATIONS);
+    private final Queue<GroupOperation> operations = new MpscChunkedAtomicArrayQueue<>(4, 2 * MAX_OPERATIONS);
     private final Queue<Message> messages;
     private final Queue<Report> reports = new MpscUnboundedAtomicArrayQueue<>(64);
     private final GroupMemory memory;
@@ -84,8 +84,6 @@ public final class Inbox<R> {
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicReference<@Nullable RestoreRequest> restore = new AtomicReference<>();
-    private final AtomicBoolean abortTransfer = new AtomicBoolean();
-    private final AtomicInteger aborts = new AtomicInteger();
     /** Set after each request, so that most turns need not visit the queues of requests. */
     private volatile boolean requested;
 
@@ -148,8 +146,7 @@ public final class Inbox<R> {
 
     /** Returns false if the queue is full. */
     public boolean offer(GroupOperation operation) {
-        operation.earlierAborts = aborts.get();
-        return offer(operations, operation);
+        return operations.size() < MAX_OPERATIONS && offer(operations, operation);
     }
 
     /** Returns false if another restore is open. */
@@ -179,16 +176,9 @@ public final class Inbox<R> {
         return woken.get() && woken.getAndSet(false);
     }
 
-    /** Asks the loop to abort the current leadership transfer. */
+    /** Queues an abort after the operations. They leave half of the queue free, so a full queue ends with an abort. */
     public void abortTransfer() {
-        aborts.incrementAndGet();
-        abortTransfer.set(true);
-        signalRequest();
-    }
-
-    /** Returns whether {@link #abortTransfer} was called after this operation was queued. */
-    public boolean isAborted(GroupOperation operation) {
-        return operation.earlierAborts != aborts.get();
+        offer(operations, new GroupOperation.Abort());
     }
 
     /** Queues a message. Without room for it, the message is lost as on a network, and the protocol repeats it. */
@@ -248,10 +238,6 @@ public final class Inbox<R> {
         return operations.poll();
     }
 
-    public boolean pollAbortTransfer() {
-        return abortTransfer.get() && abortTransfer.getAndSet(false);
-    }
-
     public @Nullable Message pollMessage() {
         Message message = messages.poll();
         if (message != null) {
@@ -288,7 +274,7 @@ public final class Inbox<R> {
     public boolean hasRequests() {
         if (requested) {
             requested = false;
-            if (!proposals.isEmpty() || !reads.isEmpty() || !operations.isEmpty() || abortTransfer.get()) {
+            if (!proposals.isEmpty() || !reads.isEmpty() || !operations.isEmpty()) {
                 requested = true;
             }
         }

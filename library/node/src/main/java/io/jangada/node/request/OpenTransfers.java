@@ -10,7 +10,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.TransferOutcome;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -85,10 +84,10 @@ public final class OpenTransfers extends RequestTable<GroupOperation> {
         return !target.isNone() && (!votes || members.infoOf(target).priority() < 0);
     }
 
-    /** Fails the aborted requests to any leader. The core ends the other transfers. */
-    public void abort(Predicate<GroupOperation> isAborted) {
+    /** Fails the requests to any leader. The core ends the other transfers. */
+    public void abort() {
         for (GroupOperation operation : List.copyOf(open.values())) {
-            if (isViaLeader(operation) && isAborted.test(operation)) {
+            if (isViaLeader(operation)) {
                 fail(operation, new TransferFailedException(TransferOutcome.ABORTED));
             }
         }
