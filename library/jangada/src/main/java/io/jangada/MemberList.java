@@ -103,7 +103,8 @@ public final class MemberList {
 
     /**
      * Returns the address of the member whose place this instance has. An instance outside the list is a plain client
-     * only if the result is empty. Blocks for lookups of names, and for one connection.
+     * only if the result is empty. Blocks for lookups of names, and for one connection. If {@link #self} is an IP
+     * address, also blocks for up to 60 seconds while the name of a member with the same port does not resolve.
      *
      * <p>Without {@link #self}, the result is the address of this machine. With it, the result is one of these:
      *
@@ -113,7 +114,7 @@ public final class MemberList {
      * </ul>
      *
      * @param members the addresses that a group has stored
-     * @throws IOException if {@link #self} is not set, in the same cases as for {@link #findSelf}
+     * @throws IOException if the thread is interrupted, and without {@link #self} in the cases of {@link #findSelf}
      */
     public Optional<String> findSelfAmong(Collection<String> members) throws IOException {
         List<String> all =

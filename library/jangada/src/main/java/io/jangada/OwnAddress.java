@@ -26,6 +26,7 @@ final class OwnAddress {
     private static final int ATTEMPTS_PER_LINE = 20;
     private static final int CONNECT_MILLIS = 1_000;
     private static final long PAUSE_NANOS = 500_000_000;
+    private static final long NAME_WAIT_NANOS = 60_000_000_000L;
 
     private OwnAddress() {}
 
@@ -74,7 +75,11 @@ final class OwnAddress {
     static Optional<String> findAlias(String self, List<String> addresses) throws IOException {
         int port = PeerSettings.parse(self).getPort();
         List<String> onMachine = new ArrayList<>();
+        long endNanos = System.nanoTime() + NAME_WAIT_NANOS;
         for (String address : addresses) {
+            if (!isName(self) && isName(address) && PeerSettings.parse(address).getPort() == port) {
+                awaitRecords(address, endNanos);
+            }
             boolean sameHost = hasSameHost(self, address);
             if (Addresses.same(self, address)
                     || (sameHost && PeerSettings.parse(address).getPort() == port)) {
@@ -85,6 +90,16 @@ final class OwnAddress {
         }
         // A client can run beside a member. If several members share the machine, only the port identifies one.
         return onMachine.size() == 1 && !listens(onMachine.get(0)) ? Optional.of(onMachine.get(0)) : Optional.empty();
+    }
+
+    /** Only a record links a name to an IP address. The wait has a limit, because a lost member never gets one. */
+    private static void awaitRecords(String address, long endNanos) throws IOException {
+        while (System.nanoTime() - endNanos < 0 && recordsOf(address).isEmpty()) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptedIOException("The wait for the name of " + address + " was interrupted");
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
     }
 
     /** Compares the labels of the names first, because the records of a new pod can be missing or stale. */

@@ -77,7 +77,7 @@ final class ListedRole implements AutoCloseable {
     /** Continues the search for an instance that has started as a remote client. */
     void watch(Instance instance, MemberStart start) {
         doubt = "This instance checks whether it has the address of a voter. If a name"
-                + " in the list does not resolve, set MemberList.self";
+                + " in the list does not resolve, set MemberList.self to the name of this instance";
         thread.execute(() -> {
             try {
                 Optional<String> own = found();
