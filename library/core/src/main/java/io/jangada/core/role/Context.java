@@ -168,8 +168,12 @@ final class Context {
     long electionTerm() {
         MembershipAt latest = memberships.latest();
         long identity = latest.membership().identity();
-        boolean recovered = latest.index() == log.lastIndex()
-                && Succession.follows(identity, memberships.previous().identity());
+        boolean recovered = false;
+        // Each repetition of a recovery appends another membership to the end of the log.
+        for (long index = log.lastIndex(); index > 0 && memberships.at(index).index() == index; index--) {
+            recovered |= Succession.follows(
+                    identity, memberships.at(index - 1).membership().identity());
+        }
         // Only a backup gives an identity to a membership without an entry.
         boolean restored = latest.index() == 0
                 && identity != 0

@@ -171,8 +171,8 @@ class RisingPositionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSurvivorThatMissedElectionsRepeatsNoTerm(boolean withOwnMembership) throws Exception {
+    @ValueSource(strings = {"append", "keepOnly", "keepOnly twice"})
+    void aSurvivorThatMissedElectionsRepeatsNoTerm(String recovery) throws Exception {
         List<RaftNode<String>> nodes = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             int self = id;
@@ -197,14 +197,20 @@ class RisingPositionsTest {
         stop();
         NodeFolder survivor = NodeFolder.at(folder.resolve("n1"));
         ForcedMembership.Survivor log = survivor.describe();
-        if (withOwnMembership) {
+        if (recovery.equals("append")) {
             Membership alone =
                     ForcedMembership.only(requireNonNull(log.membership()).membership(), List.of(ONE));
             ForcedMembership.append(folder.resolve("n1"), alone, log.nextTerm());
         } else {
             survivor.keepOnly(List.of(ONE));
         }
-        assertThat(tokenOf(startAlone("n1", false))).isGreaterThan(lost);
+        if (recovery.endsWith("twice")) {
+            survivor.keepOnly(List.of(ONE));
+        }
+        long first = tokenOf(startAlone("n1", false));
+        assertThat(first).isGreaterThan(lost);
+        stop();
+        assertThat(tokenOf(startAlone("n1", false))).isBetween(first + 1, first + 100);
     }
 
     /** Saves a backup with five orders. Returns the position after further orders and elections. */
