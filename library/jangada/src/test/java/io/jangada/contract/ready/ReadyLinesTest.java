@@ -94,8 +94,8 @@ class ReadyLinesTest {
             RaftHost upgraded = host(2, 2, nodes);
             try (upgraded) {
                 await(() -> nodes.stream().allMatch(node -> node.status().ready()));
-                await(() ->
-                        !group.lines("this host is ready in all its 5 groups").isEmpty());
+                await(() -> !group.lines("this host is ready in all its 5 running groups")
+                        .isEmpty());
                 assertThat(group.linesOf(2, "not compared"))
                         .singleElement()
                         .asString()

@@ -154,7 +154,7 @@ public final class HostedGroups extends SignalledWorker {
                 }
             }
             if (ready && !wasReady) {
-                LOG.info("this host is ready in all its {} groups", loops.size());
+                LOG.info("this host is ready in all its {} running groups", loops.size());
             }
             wasReady = ready;
             if (fit != reportedFit) {
