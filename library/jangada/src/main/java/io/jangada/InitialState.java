@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts a new group from a backup. The identity of the group is derived from the backup, so members that have started
@@ -46,7 +47,8 @@ final class InitialState {
             throw new IllegalStateException("Cannot use initialState() with join(), inMemory() or custom"
                     + " stores. Name the first members, and use a folder");
         }
-        Membership members = identified(backup, first, owner);
+        SnapshotMeta meta = metaOf(backup);
+        Membership members = FirstIdentity.given(first, meta, owner.group());
         Resources files = new Resources();
         opened.add(files);
         StoreSettings.Stores result = stores.open(owner, machine::lastApplied, files);
@@ -59,11 +61,17 @@ final class InitialState {
             }
             fill(backup, members, result.snapshots(), folder, machine);
         } else if (!FirstIdentity.continues(identityIn(result.snapshots()), members.identity())) {
-            throw new IOException("Cannot start from " + backup + ": "
-                    + (unused
-                            ? "the state machine has data. Start it with empty storage"
-                            : folder.location() + " has a group that has started from another state or with other"
-                                    + " members. Use an unused group id or an empty folder"));
+            // Release 0.6.0 converts each backup to index 1 and term 1, and a program can convert it at each start.
+            SnapshotMeta atStart = new SnapshotMeta(1, 1, new MembershipAt(0, first), 0, meta.fingerprint());
+            members = FirstIdentity.given(first, atStart, owner.group());
+            if (!FirstIdentity.continues(identityIn(result.snapshots()), members.identity())) {
+                throw new IOException("Cannot start from " + backup + ": "
+                        + (unused
+                                ? "the state machine has data. Start it with empty storage"
+                                : folder.location() + " has a group that has started from another state or with other"
+                                        + " members. Use an unused group id or an empty folder"));
+            }
+            warnOfNoEffect(backup);
         }
         settings.membership = members;
         return result;
@@ -143,9 +151,14 @@ final class InitialState {
         return found;
     }
 
-    static Membership identified(Path backup, Membership first, StoreOwner owner) throws IOException {
+    static void warnOfNoEffect(Path backup) {
+        LoggerFactory.getLogger(Jangada.class)
+                .warn("the initial state {} has no effect, because the data folder has a group", backup);
+    }
+
+    static SnapshotMeta metaOf(Path backup) throws IOException {
         try (InputStream in = Files.newInputStream(backup)) {
-            return FirstIdentity.given(first, PortableSnapshot.open(in).meta(), owner.group());
+            return PortableSnapshot.open(in).meta();
         } catch (IOException e) {
             throw failure(backup, e);
         }

@@ -2,6 +2,7 @@ package io.jangada;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.FirstIdentity;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
@@ -21,11 +22,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** Gives a node with a {@link MemberList} its id, and each node the settings that it reports to other instances. */
 final class ListedStart {
@@ -81,8 +82,8 @@ final class ListedStart {
                 settings.moved,
                 backup == null
                         ? 0
-                        : InitialState.identified(backup, Membership.NONE, site.owner())
-                                .identity());
+                        : FirstIdentity.of(
+                                InitialState.metaOf(backup), site.owner().group(), List.of()));
         if (backup != null) {
             checkUnused(backup, ports);
         }
@@ -105,18 +106,21 @@ final class ListedStart {
     /** Only a new group reads the backup. So a second attempt with another file must not seem to succeed. */
     private static void checkUnused(Path backup, LocalNode.Ports ports) throws IOException {
         SnapshotMeta stored = ports.snapshots().newest().orElse(null);
+        long lastIndex = ports.storage().recovered().lastIndex();
         if (stored != null && stored.membership().index() == 0) {
-            try (InputStream in = Files.newInputStream(backup)) {
-                if (PortableSnapshot.open(in).meta().fingerprint() != stored.fingerprint()) {
-                    throw new IOException("Cannot start from " + backup
-                            + ": the group in the data folder has started from another backup. To start again,"
-                            + " stop all instances and move their data folders away. To keep the group, omit"
-                            + " initialState");
-                }
+            SnapshotMeta given = InitialState.metaOf(backup);
+            // A group at index 1 can come from a conversion that release 0.6.0 has written.
+            boolean raised = stored.index() > 1 && given.index() > Math.max(stored.index(), lastIndex);
+            if (raised || given.fingerprint() != stored.fingerprint()) {
+                throw new IOException("Cannot start from " + backup
+                        + ": the group in the data folder has started from another backup. To start again,"
+                        + " stop all instances and move their data folders away. To keep the group, omit"
+                        + " initialState");
+            } else if (given.index() != stored.index() || given.term() != stored.term()) {
+                InitialState.warnOfNoEffect(backup);
             }
-        } else if (stored != null || ports.storage().recovered().lastIndex() > 0) {
-            LoggerFactory.getLogger(Jangada.class)
-                    .warn("the initial state {} has no effect, because the data folder has a group", backup);
+        } else if (stored != null || lastIndex > 0) {
+            InitialState.warnOfNoEffect(backup);
         }
     }
 
