@@ -37,6 +37,14 @@ final class OperatedHistory {
         return at != null;
     }
 
+    boolean startsFromBackup(long command) {
+        long at = command;
+        while (at > 0) {
+            at = parents.getOrDefault(at, 0L);
+        }
+        return at < 0;
+    }
+
     static byte[] bytesOf(long number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.NodeStatus;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Limits;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.model.Membership;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.testkit.check.SafetyViolation;
@@ -169,6 +170,7 @@ final class OperatedWorld {
         return requireNonNull(machine.node)
                 .propose(OperatedHistory.bytesOf(++commands), Duration.ofSeconds(2))
                 .thenApply(command -> {
+                    checkTermAfterBackup(machine, command);
                     if (acknowledged == 0 || history.leadsTo(acknowledged, command)) {
                         acknowledged = command;
                     } else if (!history.leadsTo(command, acknowledged)) {
@@ -180,6 +182,14 @@ final class OperatedWorld {
                     }
                     return command;
                 });
+    }
+
+    /** The group from which a backup comes can have held further elections. */
+    private void checkTermAfterBackup(OperatedMachine machine, long command) {
+        if (machine.node != null && !mayMix && history.startsFromBackup(command)) {
+            long term = machine.status().raft().term();
+            report(term > Succession.SKIPPED_TERMS, "TermsRise", machine + " continues a backup in term " + term);
+        }
     }
 
     /** Returns the machines that acknowledge a command, with that command. */

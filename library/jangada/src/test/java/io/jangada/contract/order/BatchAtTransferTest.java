@@ -4,6 +4,7 @@ import static io.jangada.contract.order.SteppedMembers.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.error.NotLeaderException;
+import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.node.LocalNode;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,22 @@ class BatchAtTransferTest {
                 assertThat(batch.get(i)).isCompletedWithValue(batch.get(0).getNow(0L) + i);
             }
         }
+    }
+
+    @Test
+    void theRestOfABatchFailsIfTheNextLeaderReplicatesOnlyItsStart() {
+        List<CompletableFuture<Long>> batch = leader.proposeAll(Collections.nCopies(7, new byte[200_000]));
+        // The answer of the new leader is lost, and so is everything after its first append with a part of the batch.
+        AtomicBoolean silent = new AtomicBoolean();
+        members.lost = message -> message.from().equals(idOf(target))
+                && (message instanceof ForwardRequest
+                        || silent.get()
+                        || (message instanceof AppendRequest append
+                                && append.entries().stream().anyMatch(entry -> entry.payload().length == 200_000)
+                                && (!append.to().equals(idOf(leader)) || silent.getAndSet(true))));
+        members.passUntil(() -> batch.stream().allMatch(CompletableFuture::isDone));
+        assertThat(batch.get(0)).isCompleted();
+        assertThat(batch.get(6).handle((index, failure) -> failure).join()).isInstanceOf(NotLeaderException.class);
     }
 
     @Test

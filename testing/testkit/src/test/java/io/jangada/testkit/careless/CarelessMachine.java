@@ -11,6 +11,7 @@ import io.jangada.api.Timers;
 import io.jangada.api.internal.FolderTree;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.NodeId;
 import io.jangada.session.DurableStateMachine;
 import io.jangada.session.ResultCodec;
 import java.io.IOException;
@@ -44,6 +45,7 @@ class CarelessMachine implements StateMachine<String> {
 
     final List<String> lines = new ArrayList<>();
     private final CarelessRun run;
+    private final NodeId member;
     private final Path file;
     private final boolean fixed;
 
@@ -54,8 +56,9 @@ class CarelessMachine implements StateMachine<String> {
         LogPosition position = new LogPosition(0, 0);
     }
 
-    CarelessMachine(CarelessRun run, Path file, boolean fixed) {
+    CarelessMachine(CarelessRun run, NodeId member, Path file, boolean fixed) {
         this.run = run;
+        this.member = member;
         this.file = file;
         this.fixed = fixed;
     }
@@ -78,10 +81,14 @@ class CarelessMachine implements StateMachine<String> {
         if (line.startsWith("poison")) {
             run.checks.committedPoison.add(line);
         }
-        if (run.failsTemporarily(line)) {
+        if (run.failsTemporarily(index, line)) {
+            run.commandFailures.failed(member, index, line);
             throw new UncheckedIOException(new IOException(CarelessRun.TEMPORARY));
         }
-        failIf(!line.matches("(ok|null|odd)\\d+") && !(fixed && line.startsWith("poison")));
+        if (!line.matches("(ok|null|odd)\\d+") && !(fixed && line.startsWith("poison"))) {
+            run.commandFailures.failed(member, index, line);
+            throw new IllegalStateException("a mistake");
+        }
         writeLiveFile();
         return Collections.singletonList(line.startsWith("null") ? null : line).get(0);
     }
@@ -198,8 +205,8 @@ class CarelessMachine implements StateMachine<String> {
     }
 
     static final class Batching extends CarelessMachine implements BatchingStateMachine<String> {
-        Batching(CarelessRun run, Path file, boolean fixed) {
-            super(run, file, fixed);
+        Batching(CarelessRun run, NodeId member, Path file, boolean fixed) {
+            super(run, member, file, fixed);
         }
 
         @Override
@@ -213,8 +220,8 @@ class CarelessMachine implements StateMachine<String> {
     static final class Durable extends CarelessMachine implements DurableStateMachine<String> {
         private final Store store;
 
-        Durable(CarelessRun run, Path file, boolean fixed, Store store) {
-            super(run, file, fixed);
+        Durable(CarelessRun run, NodeId member, Path file, boolean fixed, Store store) {
+            super(run, member, file, fixed);
             this.store = store;
             lines.addAll(store.lines);
         }

@@ -170,9 +170,9 @@ final class CarelessNode implements Transport {
         Path file = run.folder.resolve("export" + id);
         CarelessMachine machine =
                 switch (run.kind) {
-                    case 0 -> new CarelessMachine(run, file, fixed);
-                    case 1 -> new CarelessMachine.Batching(run, file, fixed);
-                    default -> new CarelessMachine.Durable(run, file, fixed, store);
+                    case 0 -> new CarelessMachine(run, id, file, fixed);
+                    case 1 -> new CarelessMachine.Batching(run, id, file, fixed);
+                    default -> new CarelessMachine.Durable(run, id, file, fixed, store);
                 };
         lines = machine.lines;
         boolean ahead = sessions && id.value() == 2 && run.makes(Mistake.MEMBER_CLOCK_AHEAD);
@@ -287,6 +287,10 @@ final class CarelessNode implements Transport {
     }
 
     private void inspect(LocalNode<?> running, SegmentedLog log) {
+        // Without a data folder, a failure counts as long as the operator keeps its code.
+        if (run.hasFolders) {
+            run.commandFailures.applied(id, running.status().appliedIndex(), lines, run.clock.now());
+        }
         if (fixed && skipEntries.isEmpty()) {
             appliedAtNanos.putIfAbsent(running.status().appliedIndex(), run.clock.now());
         } else if (!skipEntries.isEmpty()) {
@@ -294,7 +298,7 @@ final class CarelessNode implements Transport {
                     CarelessRun.unchecked(() -> log.read(inspectedIndex + 1, inspectedIndex + 100, 1 << 20))) {
                 inspectedIndex = entry.index();
                 if (entry.type() == EntryType.RESTORE) {
-                    run.skipRecorded(this, entry, running.status().raft().leads());
+                    run.skipRecorded(this, entry, running.status().raft());
                 }
             }
         }

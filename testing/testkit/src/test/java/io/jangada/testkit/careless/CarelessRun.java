@@ -3,6 +3,7 @@ package io.jangada.testkit.careless;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.RaftNode;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Limits;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
@@ -40,6 +41,7 @@ final class CarelessRun {
 
     final Scheduler clock = new Scheduler();
     final CarelessChecks checks = new CarelessChecks();
+    final CommandFailures commandFailures = new CommandFailures();
     final List<CarelessNode> nodes = new ArrayList<>();
     final Set<String> events = new TreeSet<>();
     final SimRandom random;
@@ -179,12 +181,21 @@ final class CarelessRun {
     }
 
     /** Checks the decision to skip a command, and can deploy corrected code before the members learn of it. */
-    void skipRecorded(CarelessNode holder, Entry record, boolean leads) {
+    void skipRecorded(CarelessNode holder, Entry record, RaftStatus status) {
         long command = -ByteBuffer.wrap(record.payload()).getLong(1);
         Set<NodeId> holders =
                 skipRecords.computeIfAbsent(new LogPosition(record.index(), record.term()), key -> new HashSet<>());
         long sinceNanos = clock.now() - 1_000_000_000;
-        if (leads && holders.isEmpty() && linksChangedNanos < sinceNanos && !holder.isolated) {
+        boolean decides = status.leads() && holders.isEmpty();
+        if (decides && status.membership().index() < record.index()) {
+            Set<NodeId> failed = commandFailures.membersAt(command, clock.now());
+            checks.require(
+                    failed.containsAll(status.currentMembership().members()),
+                    "NoNeedlessSkip",
+                    "only " + new TreeSet<>(failed) + " have failed at entry " + command
+                            + " without applying it later");
+        }
+        if (decides && linksChangedNanos < sinceNanos && !holder.isolated) {
             for (CarelessNode each : nodes) {
                 checks.require(
                         each.isolated || !each.hasApplied(command, sinceNanos),
@@ -211,16 +222,17 @@ final class CarelessRun {
         } else if (makes(Mistake.INVALID_COMMAND)) {
             return "invalid" + commands;
         } else if (failuresLeft.size() < 2 && random.chance(0.1) && makes(Mistake.TEMPORARY_FAILURE)) {
-            // If all members fail at a command, no node can tell it from a poison command.
-            failuresLeft.put("ok" + commands, 1 + random.below(2));
+            failuresLeft.put("ok" + commands, 1 + random.below(5));
             return "ok" + commands;
         }
         return (makes(Mistake.NULL_RESULT) ? "null" : sessions && makes(Mistake.CODEC_THROWS) ? "odd" : "ok")
                 + commands;
     }
 
-    boolean failsTemporarily(String command) {
+    boolean failsTemporarily(long index, String command) {
         return failuresLeft.getOrDefault(command, 0) > 0
+                // If the failures of all members count at once, no node can distinguish it from a poison command.
+                && commandFailures.membersAt(index, clock.now()).size() < 2
                 && random.chance(0.5)
                 && failuresLeft.merge(command, -1, Integer::sum) >= 0;
     }

@@ -31,6 +31,6 @@ enum Mistake {
     MEMBER_CLOCK_BEHIND,
     /** {@code files()} returns the file that each command writes. */
     LIVE_FILE,
-    /** A good command fails once or twice in the group. The operator can mistake it for a poison command. */
+    /** A good command fails a few times in the group. The operator can mistake it for a poison command. */
     TEMPORARY_FAILURE
 }

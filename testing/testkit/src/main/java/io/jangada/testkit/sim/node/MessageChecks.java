@@ -5,6 +5,8 @@ import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.replication.Forwarded;
+import io.jangada.core.replication.ForwardedCodec;
 import io.jangada.testkit.check.LeasePromises;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.sim.Activity;
@@ -12,6 +14,7 @@ import io.jangada.testkit.sim.state.SimCommand;
 import io.jangada.testkit.sim.world.AnnouncedVersion;
 import io.jangada.testkit.sim.world.Plans;
 import io.jangada.testkit.sim.world.SimWorld;
+import java.util.List;
 
 /** Reports the messages of the checked group to the checkers. */
 final class MessageChecks {
@@ -43,6 +46,10 @@ final class MessageChecks {
                 && message.term() > 0
                 && (!greeted || world.plan().has(Activity.MIXED_VERSIONS))) {
             world.order().usesOlderLeader(message.from());
+        } else if (ForwardedCodec.decode(message) instanceof Forwarded.Commands batch) {
+            List<Long> serials =
+                    batch.commands().stream().map(SimCommand::serialOf).toList();
+            world.checks().check(() -> world.order().forwarded(message.from(), serials));
         }
     }
 

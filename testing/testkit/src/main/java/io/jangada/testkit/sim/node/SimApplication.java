@@ -203,6 +203,19 @@ public final class SimApplication {
                 process -> ifSupported(leaderOr(process), leader -> restores.restore(leader, sessions::addForeignTo)));
         repeat(Activity.CLOSES, 10, this::closeAndRestart);
         repeat(Activity.CLOSES, 10, process -> transferAndClose(leaderOr(process)));
+        repeat(
+                world.plan().has(Activity.BATCHES) && world.plan().has(Activity.TRANSFERS),
+                5,
+                process -> transferWithBatches(leaderOr(process)));
+    }
+
+    /** Proposes batches that wait for a leadership transfer, so that the next leader gets them in messages. */
+    private void transferWithBatches(ObservedProcess process) {
+        requestTransfer(process.host(), NodeId.NONE);
+        for (int left = 4; left > 0; left--) {
+            long delayNanos = chance.between(0, 2 * world.plan().network().minDelayNanos());
+            world.scheduler().after(delayNanos, () -> ifSupported(stopped ? null : process, proposals::proposeAll));
+        }
     }
 
     /** Runs an action at a random node, on average once in this number of election timeouts. */

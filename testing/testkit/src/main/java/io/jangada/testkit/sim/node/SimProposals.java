@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Proposes commands in all the ways that a node offers, waits for barriers, and checks the results. */
@@ -141,7 +142,7 @@ final class SimProposals {
         return chance.exponential(world.plan().disk().minSyncNanos());
     }
 
-    private void proposeAll(ObservedProcess process) {
+    void proposeAll(ObservedProcess process) {
         List<byte[]> commands = new ArrayList<>();
         int maxBytes = process.machine().config().limits().maxCommandBytes();
         int size = batchSize(process);
@@ -151,6 +152,13 @@ final class SimProposals {
         }
         boolean leads = process.node().status().raft().leads();
         List<CompletableFuture<Long>> results = process.client().proposeAll(commands);
+        if (leads) {
+            world.order()
+                    .batched(IntStream.range(0, size)
+                            .filter(i -> !results.get(i).isDone())
+                            .mapToObj(i -> SimCommand.serialOf(commands.get(i)))
+                            .toList());
+        }
         for (int i = 0; i < size; i++) {
             boolean tooLarge = commands.get(i).length > maxBytes;
             track(process, commands.get(i), results.get(i));

@@ -67,9 +67,11 @@ public record SimCommand(int key, long serial, int ballastBytes) {
 
     /** Returns the serial number in an entry; 0 if it has no such command. */
     public static long serialOf(Entry entry) {
-        byte[] bytes = entry.payload();
-        return entry.type() == EntryType.COMMAND && bytes.length >= HEAD_BYTES && bytes[0] == 0
-                ? decode(bytes).serial()
-                : 0;
+        return entry.type() == EntryType.COMMAND ? serialOf(entry.payload()) : 0;
+    }
+
+    /** Returns the serial number of a command, or 0 if it has another format. */
+    public static long serialOf(byte[] bytes) {
+        return bytes.length >= HEAD_BYTES && bytes[0] == 0 ? decode(bytes).serial() : 0;
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.testkit.sim.world;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.SafetyViolation;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -25,6 +26,8 @@ public final class CallOrder {
 
     private final Map<NodeId, Caller> running = new HashMap<>();
     private final Map<Long, Caller> callers = new HashMap<>();
+    /** The serial number of the previous command, for each further command in the batch of a leader. */
+    private final Map<Long, Long> previousInBatch = new HashMap<>();
 
     public void started(NodeId node) {
         running.remove(node);
@@ -47,6 +50,27 @@ public final class CallOrder {
 
     public boolean hadOlderLeader(NodeId node) {
         return callerAt(node).hadOlderLeader;
+    }
+
+    /** Records the commands of a {@code proposeAll} that a leader has accepted. */
+    public void batched(List<Long> serials) {
+        for (int i = 1; i < serials.size(); i++) {
+            previousInBatch.put(serials.get(i), serials.get(i - 1));
+        }
+    }
+
+    /** Checks the commands of one message to a leader, which can append other commands between two messages. */
+    public void forwarded(NodeId node, List<Long> serials) {
+        long previous = 0;
+        for (long serial : serials) {
+            long expected = previousInBatch.getOrDefault(serial, previous);
+            if (expected != previous) {
+                throw new SafetyViolation(
+                        "BatchOrder",
+                        "node " + node + " forwards command " + serial + " of a batch without command " + expected);
+            }
+            previous = serial;
+        }
     }
 
     /** Checks a command that any state machine applies. */
