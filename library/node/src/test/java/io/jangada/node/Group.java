@@ -62,8 +62,7 @@ public final class Group {
         /** How long each command takes. */
         volatile long pauseNanos;
 
-        @Nullable
-        Error failWith;
+        public @Nullable Error failWith;
 
         @Override
         public boolean freesSpace(byte[] command) {
