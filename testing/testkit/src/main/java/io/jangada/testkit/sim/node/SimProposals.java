@@ -156,7 +156,7 @@ final class SimProposals {
         RaftStatus status = process.node().status().raft();
         boolean fits = fitsOneMessage(commands, process.machine().config().limits());
         List<CompletableFuture<Long>> results = process.client().proposeAll(commands);
-        if (leads) {
+        if (status.leads() && fits) {
             world.order()
                     .batched(IntStream.range(0, size)
                             .filter(i -> !results.get(i).isDone())
