@@ -173,7 +173,7 @@ public final class Group {
     /** Paused nodes: their workers do not run, and messages wait in their inboxes. */
     final Set<NodeId> paused = new HashSet<>();
 
-    Predicate<Message> lost = message -> false;
+    public Predicate<Message> lost = message -> false;
     /** The appends that lose the origins of their entries, as with an older release. */
     Predicate<Message> withoutOrigins = message -> false;
 

@@ -19,6 +19,7 @@ import io.jangada.core.model.RoleName;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -128,11 +129,14 @@ public final class Roles {
     /** Unlike a commit notice, an empty append also reaches a follower whose acknowledgement is in flight. */
     public List<Message> lastMessages() {
         long commit = context.log.commitIndex();
-        return context.others().stream()
-                .filter(peer -> name() == RoleName.LEADER)
-                .<Message>map(peer -> new AppendRequest(
-                        context.self(), peer, context.term(), commit, context.log.termAt(commit), List.of(), commit))
-                .toList();
+        List<Message> messages = new ArrayList<>();
+        if (name() == RoleName.LEADER) {
+            long term = context.log.termAt(commit);
+            for (NodeId peer : context.others()) {
+                messages.add(new AppendRequest(context.self(), peer, context.term(), commit, term, List.of(), commit));
+            }
+        }
+        return messages;
     }
 
     /** See {@link Replicas}. */

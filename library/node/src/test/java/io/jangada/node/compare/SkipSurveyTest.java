@@ -2,6 +2,8 @@ package io.jangada.node.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.Group;
 import io.jangada.node.LocalNode;
@@ -32,7 +34,10 @@ class SkipSurveyTest {
                 failing.stream().map(id -> settingOf(group.node(id.value()))).toList());
 
         Stream.of(1, 2, 3).forEach(id -> group.restart(NodeId.of(id)).skipEntries(setting));
+        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice;
         group.elect().propose(Group.bytes("shipped"));
+        group.pass(500);
+        group.lost = message -> false;
         group.pass(10_000);
         assertThat(failing)
                 .allSatisfy(id -> assertThat(group.machine(id).applied).isEmpty());

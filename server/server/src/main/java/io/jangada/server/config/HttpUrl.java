@@ -132,7 +132,10 @@ public record HttpUrl(boolean secure, String host, int port) {
     // The first call of a generated method takes milliseconds, which would delay each start.
     @Override
     public boolean equals(Object other) {
-        return other instanceof HttpUrl that && secure == that.secure && hasAddressOf(that);
+        return other instanceof HttpUrl that
+                && secure == that.secure
+                && port == that.port
+                && (host.equals(that.host) || hasAddressOf(that));
     }
 
     @Override
