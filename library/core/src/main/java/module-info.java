@@ -20,6 +20,7 @@ module io.jangada.core {
             io.jangada.node,
             io.jangada.server;
     exports io.jangada.core.replication to
-            io.jangada.node;
+            io.jangada.node,
+            io.jangada.testkit;
     exports io.jangada.core.step;
 }

@@ -64,6 +64,7 @@ class GroupNamesTest {
     private static final List<String> ABOUT_ALL_GROUPS = List.of(
             "BulkLink",
             "GuardedExecutor",
+            "HostedGroups",
             "OwnAddress",
             "NamedListener",
             "PeerSurvey",
