@@ -377,9 +377,10 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             checksAreDue |= content instanceof RepairResponse;
             reports.received(content, status.raft(), nowNanos);
             // Notices for the node can share a step with commands.
-            for (Message each : run.isEmpty() ? List.of(message) : run) {
-                submitter.commands.received(ReplicaMessage.unwrap(each), nowNanos);
-                step(fitness.received(ReplicaMessage.unwrap(each), status.raft(), nowNanos));
+            for (int i = 0; i == 0 || i < run.size(); i++) {
+                Message each = i == 0 ? content : ReplicaMessage.unwrap(run.get(i));
+                submitter.commands.received(each, nowNanos);
+                step(fitness.received(each, status.raft(), nowNanos));
             }
         }
     }
