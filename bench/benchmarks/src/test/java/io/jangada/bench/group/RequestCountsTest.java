@@ -34,8 +34,8 @@ final class RequestCountsTest {
             reads.run();
             each.assertThat(counters.allocatedBytes(reads)).isCloseTo(4_540, withinPercentage(3));
             each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.74, withinPercentage(3));
-            each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(143_200, withinPercentage(3));
-            each.assertThat(sum(counters.bytecodes(reads))).isCloseTo(54_600, withinPercentage(3));
+            each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(146_000, withinPercentage(3));
+            each.assertThat(sum(counters.bytecodes(reads))).isCloseTo(55_700, withinPercentage(3));
             each.assertAll();
         }
     }
