@@ -16,6 +16,9 @@ module io.jangada.core {
             io.jangada.transport;
     exports io.jangada.core.message;
     exports io.jangada.core.model;
+    exports io.jangada.core.notice to
+            io.jangada.node,
+            io.jangada.testkit;
     exports io.jangada.core.quorum to
             io.jangada.node,
             io.jangada.server;

@@ -9,7 +9,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.bootstrap.InstanceSetup;
-import io.jangada.node.bootstrap.NodeAssembly;
+import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.transport.TcpTransport;
@@ -60,8 +60,9 @@ final class NodeStart {
             ports = site.portsOf(config, ports);
             InstanceSetup setup =
                     ListedStart.setupOf(ports, settings, stores.initialState, opened.folder(), site, stateMachine);
-            LocalNode<R> node = (LocalNode<R>) NodeAssembly.factoryOf(LocalNode.class)
-                    .assemble(config, ports, stateMachine, site.newSeed(), setup);
+            ports = new LocalNode.Ports(
+                    ports.storage(), ports.snapshots(), new InstanceTransport(ports.transport(), setup), ports.clock());
+            LocalNode<R> node = LocalNode.assemble(config, ports, stateMachine, site.newSeed());
             onFailure.add(node::close);
             node.skipEntries(settings.skippedEntries);
             if (initial.voters().size() == 1

@@ -223,6 +223,11 @@ public final class Raft {
         return roles.rejectedBy();
     }
 
+    /** Returns whether the latest connection of a peer has reported this feature. */
+    public boolean hasReported(NodeId peer, PeerFeature feature) {
+        return roles.hasReported(peer, feature);
+    }
+
     /** Returns the other members whose latest connection was from a version without this feature. */
     public List<NodeId> membersWithout(PeerFeature feature) {
         return roles.membersWithout(feature);

@@ -28,17 +28,11 @@ import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.bootstrap.InstanceSetup;
-import io.jangada.node.bootstrap.NodeAssembly;
 import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.NoSnapshots;
-import io.jangada.node.loop.CurrentConfig;
-import io.jangada.node.loop.InboxReceiver;
-import io.jangada.node.loop.InboxWriter;
-import io.jangada.node.loop.LeaderExit;
-import io.jangada.node.loop.NodeLifecycle;
+import io.jangada.node.leadership.LeaderExit;
+import io.jangada.node.life.Standing;
 import io.jangada.node.loop.NodeLoop;
-import io.jangada.node.loop.StateReplacement;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Failure;
@@ -48,6 +42,11 @@ import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
+import io.jangada.node.restore.StateReplacement;
+import io.jangada.node.running.CurrentConfig;
+import io.jangada.node.running.InboxReceiver;
+import io.jangada.node.running.InboxWriter;
+import io.jangada.node.running.NodeLifecycle;
 import io.jangada.node.thread.CallbackExecutor;
 import java.time.Duration;
 import java.util.Collections;
@@ -73,10 +72,6 @@ import org.jspecify.annotations.Nullable;
 public final class LocalNode<R extends @Nullable Object> implements CommandIntake<R> {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
-    static {
-        NodeAssembly.install(LocalNode::assemble);
-    }
-
     /** The interfaces to the disk, the network and the clock. The node closes none of them. */
     public record Ports(Storage storage, SnapshotStore snapshots, Transport transport, Clock clock) {
 
@@ -96,23 +91,24 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final NodeLifecycle<R> lifecycle;
     private final InboxWriter<R> writer;
     private final LeaderExit exit;
+    private final Standing standing;
     private final ReplicaChecks checks;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeWiring<R> parts) {
         this.config = parts.config;
-        this.clock = parts.clock;
-        this.inbox = parts.inbox;
-        this.observers = parts.observers;
-        this.meters = parts.meters;
-        this.applier = parts.applier;
+        this.clock = parts.workers.clock();
+        this.inbox = parts.workers.inbox();
+        this.observers = parts.workers.observers();
+        this.meters = parts.workers.meters();
+        this.applier = parts.workers.applier();
         this.loop = parts.loop;
         this.lifecycle = parts.lifecycle;
         this.writer = parts.writer;
         this.checks = parts.checks;
-        this.callbacks = parts.callbacks;
+        this.callbacks = parts.workers.callbacks();
         this.exit = new LeaderExit(this, clock);
-        parts.background.onSnapshotUnreadable(this::takeSnapshot);
+        this.standing = parts.standing;
     }
 
     /**
@@ -123,13 +119,12 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
      */
     public static <R extends @Nullable Object> LocalNode<R> assemble(
             NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
-        return assemble(config, ports, stateMachine, seed, null);
-    }
-
-    private static <R extends @Nullable Object> LocalNode<R> assemble(
-            NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed, @Nullable InstanceSetup setup) {
-        LocalNode<R> node = new LocalNode<>(new NodeWiring<>(config, ports, stateMachine, seed, setup));
-        ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop, node.checks));
+        NodeWiring<R> parts = new NodeWiring<>(config, ports, stateMachine, seed);
+        LocalNode<R> node = new LocalNode<>(parts);
+        ports.transport()
+                .register(
+                        config.group(),
+                        new InboxReceiver(parts.workers.inbox(), node.exit, parts.standing, parts.survey));
         return node;
     }
 
@@ -295,7 +290,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         if (lifecycle.isClosed()) {
             return writer.failed(RequestErrors.closed());
         }
-        Failure failure = loop.failure();
+        Failure failure = standing.failure();
         if (failure != null) {
             return writer.failed(failure.toException());
         }
@@ -322,7 +317,8 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
      */
     @Deprecated
     public void replaceBy(SnapshotMeta stored) {
-        inbox.report(new Inbox.ReplaceBy(StateReplacement.requireNewest(stored, applier)));
+        StateReplacement.requireNewest(stored, applier);
+        inbox.run(turn -> StateReplacement.run(stored, turn));
     }
 
     /** Adds to the system property {@code jangada.skipEntries} for this node. Call it before the start. */
@@ -374,17 +370,17 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
 
     @Override
     public NodeStatus status() {
-        return loop.status().current();
+        return standing.status().current();
     }
 
     @Override
     public void onStatusChange(Consumer<NodeStatus> listener) {
-        loop.status().addListener(requireNonNull(listener, "listener"));
+        standing.status().addListener(requireNonNull(listener, "listener"));
     }
 
     @Override
     public void removeStatusListener(Consumer<NodeStatus> listener) {
-        loop.status().removeListener(requireNonNull(listener, "listener"));
+        standing.status().removeListener(requireNonNull(listener, "listener"));
     }
 
     @Override
@@ -395,6 +391,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     @Override
     public void addMetricsListener(MetricsListener listener) {
         meters.add(requireNonNull(listener, "listener"));
+        inbox.wake();
     }
 
     @Override

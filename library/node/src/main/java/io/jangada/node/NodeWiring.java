@@ -1,117 +1,236 @@
 package io.jangada.node;
 
+import static io.jangada.core.message.StateNotice.Kind.CLOCK;
+import static io.jangada.core.message.StateNotice.Kind.CLOCK_QUERY;
+import static io.jangada.core.message.StateNotice.Kind.COMPUTING;
+import static io.jangada.core.message.StateNotice.Kind.DIGEST;
+import static io.jangada.core.message.StateNotice.Kind.DIGEST_OF_COPY;
+import static io.jangada.core.message.StateNotice.Kind.DIGEST_QUERY;
+import static io.jangada.core.message.StateNotice.Kind.MARK_REQUEST;
+import static io.jangada.core.message.StateNotice.Kind.NO_DIGEST;
+import static io.jangada.core.message.StateNotice.Kind.SKIP;
+import static io.jangada.core.message.StateNotice.Kind.SKIP_QUERY;
+import static io.jangada.core.message.StateNotice.Kind.VERSION;
+import static io.jangada.core.message.StateNotice.Kind.VERSION_QUERY;
+import static io.jangada.node.duty.DutySlot.always;
+import static io.jangada.node.duty.DutySlot.onUse;
+import static io.jangada.node.duty.DutySlot.when;
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.StateMachine;
-import io.jangada.api.Witness;
+import io.jangada.api.Timers;
 import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
-import io.jangada.core.model.LogPosition;
-import io.jangada.core.model.MembershipAt;
+import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.ReadIndexResponse;
+import io.jangada.core.message.RepairResponse;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.notice.Notice;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.apply.EntrySkips;
-import io.jangada.node.apply.SnapshotTrigger;
-import io.jangada.node.apply.StartState;
-import io.jangada.node.apply.StateRestorer;
-import io.jangada.node.apply.Stores;
+import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.node.compare.ComparisonBudget;
-import io.jangada.node.compare.FolderMarks;
-import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.compare.ReplicaChecks;
+import io.jangada.node.compare.VersionSurvey;
 import io.jangada.node.disk.BackgroundWorker;
-import io.jangada.node.disk.Journal;
-import io.jangada.node.disk.SnapshotWorker;
+import io.jangada.node.duty.Duties;
+import io.jangada.node.duty.DutySlot;
 import io.jangada.node.host.GroupTransport;
-import io.jangada.node.loop.CurrentConfig;
+import io.jangada.node.leadership.Fitness;
+import io.jangada.node.leadership.JobStarts;
+import io.jangada.node.leadership.Lateness;
+import io.jangada.node.life.Connections;
+import io.jangada.node.life.InstanceDriver;
+import io.jangada.node.life.OwnReport;
+import io.jangada.node.life.PeerSurvey;
+import io.jangada.node.life.Standing;
+import io.jangada.node.loop.CommandAdmission;
+import io.jangada.node.loop.CommandForwarder;
+import io.jangada.node.loop.CoreSteps;
 import io.jangada.node.loop.EffectExecutor;
-import io.jangada.node.loop.InboxWriter;
 import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
-import io.jangada.node.loop.NodeLifecycle;
 import io.jangada.node.loop.NodeLoop;
-import io.jangada.node.loop.NodeParts;
-import io.jangada.node.observe.Meters;
-import io.jangada.node.observe.Observers;
+import io.jangada.node.loop.QueueGauges;
+import io.jangada.node.loop.RequestSubmitter;
+import io.jangada.node.observe.LeaderJobs;
 import io.jangada.node.observe.RecentDelays;
+import io.jangada.node.observe.Slowness;
+import io.jangada.node.repair.SkipSurvey;
+import io.jangada.node.repair.UnreadableEntries;
 import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
-import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.restore.Restores;
+import io.jangada.node.running.CurrentConfig;
+import io.jangada.node.running.InboxWriter;
+import io.jangada.node.running.NodeLifecycle;
+import io.jangada.node.running.NodeParts;
 import io.jangada.node.thread.UserCalls;
+import io.jangada.node.time.ClockSurvey;
+import io.jangada.node.time.TimeEntries;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the parts of a {@link LocalNode}, and connects them. */
+/** Creates the parts of a {@link LocalNode}, each after those that it uses, and lists the duties. */
 final class NodeWiring<R extends @Nullable Object> {
+
+    final NodeWorkers<R> workers;
     final CurrentConfig config;
-    final Clock clock;
-    final Inbox<R> inbox;
-    final Observers observers;
-    final Meters meters;
-    final BackgroundWorker background;
-    final Applier<R> applier;
+    final Standing standing;
+    final @Nullable PeerSurvey survey;
+    final ReplicaChecks checks;
     final NodeLoop<R> loop;
     final NodeLifecycle<R> lifecycle;
     final InboxWriter<R> writer;
-    final ReplicaChecks checks;
-    final CallbackExecutor callbacks;
 
-    NodeWiring(
-            NodeConfig given,
-            LocalNode.Ports ports,
-            StateMachine<R> stateMachine,
-            long seed,
-            @Nullable InstanceSetup setup) {
+    private final Transport transport;
+    private final @Nullable GroupTransport host;
+    private final OpenRequests<R> requests;
+    private final LeaderJobs<R> jobs;
+    private final InstanceDriver driver;
+    private final EffectExecutor<R> executor;
+    private final CommandForwarder forwarder;
+    private final Fitness fitness;
+    private final RecentDelays lateness;
+    private final LoopReports reports;
+    private final DutySlot<VersionSurvey> versions;
+    private final DutySlot<ClockSurvey> clocks;
+    private final DutySlot<Restores> restores;
+
+    /** All work of a node beside the protocol, in the order of a run. A new feature is one more line. */
+    private Duties duties() {
+        Inbox<R> inbox = workers.inbox();
+        Applier<R> applier = workers.applier();
+        BackgroundWorker background = workers.background();
+        return new Duties(
+                restores,
+                when(() -> survey != null, () -> requireNonNull(survey)),
+                always(checks).receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY),
+                versions.receiving(VERSION_QUERY, VERSION),
+                clocks.receiving(CLOCK_QUERY, CLOCK),
+                when(() -> workers.skips().current() != null, () -> new SkipSurvey(workers.skips(), applier, inbox))
+                        .receiving(SKIP_QUERY, SKIP),
+                when(
+                                () -> applier.unreadable() != null || background.hasUnreadable(),
+                                () -> new UnreadableEntries(applier, background, workers.log(), fitness))
+                        .receiving(RepairResponse.class),
+                always(driver),
+                when(() -> host == null, () -> new Lateness(lateness)),
+                always(fitness).receiving(Notice.Transfer.class, HeartbeatResponse.class),
+                always(forwarder).receiving(Notice.Support.class, ReadIndexResponse.class),
+                when(
+                        () -> !jobs.isEmpty() && !applier.isWitness(),
+                        () -> new JobStarts(jobs, requests.proposals()::committedTerm, executor::afterCommitted)),
+                when(() -> applier.nextTimerMillis() != Timers.NEVER, () -> new TimeEntries(applier, workers.clock())),
+                when(
+                        workers.meters()::isOn,
+                        () -> new QueueGauges(requests.proposals(), executor, reports, transport, workers.meters())));
+    }
+
+    NodeWiring(NodeConfig given, LocalNode.Ports ports, StateMachine<R> stateMachine, long seed) {
         NodeConfig initial = given.withRaft(given.raft().withFreesSpace(UserCalls.freesSpace(stateMachine)));
-        Transport transport = ports.transport();
-        GroupTransport host = transport instanceof GroupTransport shared ? shared : null;
-        this.clock = ports.clock();
-        this.callbacks = new CallbackExecutor(host == null ? null : initial.group());
-        this.inbox = new Inbox<>(initial.inboxCapacity(), host == null ? null : host.memory());
+        InstanceSetup setup = ports.transport() instanceof InstanceTransport both ? both.setup() : null;
+        this.transport = ports.transport() instanceof InstanceTransport both ? both.transport() : ports.transport();
+        this.host = transport instanceof GroupTransport shared ? shared : null;
+        this.workers = NodeWorkers.create(initial, ports, stateMachine, seed, host, setup);
+        Raft raft = workers.raft();
+        Clock clock = workers.clock();
+        Inbox<R> inbox = workers.inbox();
+        Applier<R> applier = workers.applier();
+        // Ids must differ between nodes and runs, even if their seeds are close together.
+        long firstId = new SplittableRandom(seed).nextLong() >>> 2;
         this.config = new CurrentConfig(initial, host != null, next -> inbox.report(new Inbox.Reconfigured(next)));
-        this.observers = new Observers(callbacks);
-        this.meters = new Meters(clock, callbacks.group());
+        this.requests = new OpenRequests<>(initial, (seed << 32) + 1);
 
-        Stores stores = new Stores(ports.storage(), ports.snapshots(), clock);
-        LogPosition applied = StateRestorer.trustedPosition(stateMachine, stores);
-        StartState start = StartState.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied)
-                .committedTo(ports.storage().recoveredCommitIndex());
-        Raft raft = stateMachine instanceof Witness
-                ? Raft.startWitness(initial.raft(), start.recovered(), seed, clock.nanoTime())
-                : Raft.start(initial.raft(), start.recovered(), seed, clock.nanoTime());
-        // If the log is damaged, the commit index is less than the state machine has applied.
-        MembershipAt membership = start.membershipAtStart(initial.raft())
-                .orElseGet(() -> raft.membershipAt(raft.status().commitIndex()));
-
-        LocalDigests digests = new LocalDigests(stateMachine, inbox::wake, clock);
+        Connections connections = new Connections(initial.group(), raft, transport, inbox);
+        OwnReport own = setup == null
+                ? null
+                : new OwnReport(setup, raft, initial.raft().options().incarnation(), firstId);
+        this.standing =
+                new Standing(raft, own, workers.marks(), connections, applier, workers.callbacks(), clock.nanoTime());
+        BooleanSupplier successor = host == null ? () -> false : host::seesSuccessor;
+        this.survey = own == null
+                ? null
+                : new PeerSurvey(
+                        own,
+                        new PeerSurvey.Parts(standing, connections, workers.marks(), inbox, applier, clock, successor));
         ComparisonBudget budget = host == null ? new ComparisonBudget() : host.budget();
-        this.background = new BackgroundWorker(stores.log(), ports.snapshots(), inbox, observers, meters);
-        FolderMarks marks = new FolderMarks(setup == null ? null : setup.folder(), background::submit, inbox);
-        var shared = new ReplicaChecks.Parts(inbox, ports.snapshots(), observers, callbacks, budget, marks, clock);
-        this.checks = new ReplicaChecks(raft, config::current, digests, shared, seed);
-        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
-        SnapshotTrigger trigger =
-                new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
-        Journal journal = new Journal(ports.storage(), inbox, meters, clock);
-        EntrySkips skips = new EntrySkips(initial.group(), stores, checks.skips, marks);
-        this.applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters, skips);
+        this.versions = onUse(() -> new VersionSurvey(workers.digests().version(), firstId));
+        this.checks = new ReplicaChecks(
+                config::current, workers.digests(), partsOfChecks(ports.snapshots(), budget), versions, firstId);
+        this.driver =
+                new InstanceDriver(standing, survey, checks.verdict(), budget, applier::appliedIndex, inbox, firstId);
+        this.restores = onUse(() -> new Restores(applier, inbox));
+        this.clocks = onUse(() -> new ClockSurvey(clock, inbox, firstId));
+        this.jobs = new LeaderJobs<>(standing.status(), workers.callbacks());
 
-        OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);
-        EffectExecutor<R> executor =
-                new EffectExecutor<>(initial, raft, transport, journal, applier, background, requests, meters, checks);
-        LoopReports reports = new LoopReports(initial, observers, meters);
-        LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, transport, meters);
-        LoopTimers timers = host == null
-                ? new LoopTimers(raft, new RecentDelays(), journal)
-                : host.timersFor(raft, inbox, journal, applier, reports, meter);
-        this.loop = new NodeLoop<>(
-                initial, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock, setup, seed);
-
-        AppendListeners listeners = new AppendListeners(callbacks);
-        NodeParts<R> parts = new NodeParts<>(
-                initial.raft().self(), loop, journal, applier, background, snapshots, callbacks, listeners, clock);
+        var receivers = new EffectExecutor.Receivers<>(
+                workers.journal(), applier, workers.background(), checks, driver::confirmed);
+        this.executor = new EffectExecutor<>(initial, raft, connections, receivers, requests, workers.meters());
+        var admission = new CommandAdmission(initial, inbox, requests.proposals(), executor, applier, clock);
+        this.forwarder = new CommandForwarder(initial.raft(), requests.proposals(), applier, clocks);
+        this.lateness = host == null ? new RecentDelays() : host.lateness();
+        Slowness slowness = new Slowness(lateness, workers.journal().syncs());
+        this.fitness = new Fitness(
+                initial.raft().timing(), raft, standing, slowness, applier::appliedIndex, admission::rejects);
+        this.reports = new LoopReports(initial, workers.observers(), workers.meters());
+        NodeParts<R> parts = loopWith(initial, admission, slowness);
+        this.loop = parts.loop();
         this.lifecycle = new NodeLifecycle<>(parts);
-        this.writer = new InboxWriter<>(config, inbox, parts, lifecycle);
-        executor.connectToMembers();
+        this.writer = new InboxWriter<>(config, inbox, parts, lifecycle, admission, requests, jobs, restores);
+        connections.connectToMembers();
+    }
+
+    private NodeParts<R> loopWith(NodeConfig initial, CommandAdmission admission, Slowness slowness) {
+        Raft raft = workers.raft();
+        Clock clock = workers.clock();
+        Inbox<R> inbox = workers.inbox();
+        Applier<R> applier = workers.applier();
+        LoopMeter meter = new LoopMeter(workers.meters());
+        var submitter = new RequestSubmitter<>(
+                initial, inbox, requests, applier, standing, meter, admission, forwarder, fitness, survey, clock);
+
+        NodeId self = initial.raft().self();
+        AppendListeners listeners = new AppendListeners(workers.callbacks());
+        CallWatchdog watchdog = new CallWatchdog(self, applier, workers.callbacks(), listeners);
+        LoopTimers timers = host == null
+                ? new LoopTimers(raft, watchdog)
+                : host.timersFor(new GroupTransport.Parts(
+                        raft, inbox, workers.journal(), applier, standing, slowness, reports, watchdog));
+        Duties duties = duties();
+        var steps = new CoreSteps(initial, raft, standing, executor, submitter, reports, fitness, duties, inbox, clock);
+        NodeLoop<R> created =
+                new NodeLoop<>(steps, inbox, standing, duties, submitter, executor, reports, meter, timers, clock);
+        return new NodeParts<>(
+                self,
+                created,
+                standing,
+                watchdog,
+                workers.journal(),
+                applier,
+                workers.background(),
+                workers.snapshots(),
+                workers.callbacks(),
+                listeners,
+                clock);
+    }
+
+    private ReplicaChecks.Parts partsOfChecks(SnapshotStore snapshots, ComparisonBudget budget) {
+        return new ReplicaChecks.Parts(
+                workers.inbox(),
+                snapshots,
+                workers.observers(),
+                workers.callbacks(),
+                budget,
+                workers.marks(),
+                workers.clock(),
+                standing.status(),
+                workers.background()::readChunk);
     }
 }

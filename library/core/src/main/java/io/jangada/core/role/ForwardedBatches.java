@@ -4,18 +4,20 @@ import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.notice.Notice;
 import io.jangada.core.replication.ForwardWindow;
-import io.jangada.core.replication.Forwarded;
-import io.jangada.core.replication.ForwardedCodec;
+import io.jangada.core.replication.Notices;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@link Forwarded} commands and their answers. They change no term.
+ * Handles {@linkplain Notice.Commands batches} of forwarded commands and their answers. They change no term.
  *
  * <p>A leader appends a command only at the first sight of its id, after its predecessor, and before all later ids. So
  * a rejection is final, and the sender can propose the command again without changing the order.
  */
 final class ForwardedBatches {
+    private static final int OUTCOMES = ForwardOutcome.values().length;
+
     private final Context context;
     private final Transitions transitions;
     private final SenderFilter filter;
@@ -28,14 +30,19 @@ final class ForwardedBatches {
 
     /** Returns whether the message needs no further handling. */
     boolean receive(Message message) {
-        Forwarded content = ForwardedCodec.decode(message);
-        if (content instanceof Forwarded.Commands batch && filter.accepts(message, false)) {
+        Class<? extends Notice> type = Notices.typeIn(message);
+        if (type != Notice.Commands.class && type != Notice.Answers.class && type != Notice.Support.class) {
+            return type != null; // A duty of the node decodes the other notices.
+        }
+        Notice content = Notices.decode(message);
+        if (content instanceof Notice.Commands batch && filter.accepts(message, false)) {
             receive(message.from(), batch);
-        } else if (content instanceof Forwarded.Support question && question.asks() && filter.accepts(message, false)) {
+        } else if (content instanceof Notice.Support question && question.asks() && filter.accepts(message, false)) {
             context.out()
-                    .send(ForwardedCodec.encode(
-                            context.self(), message.from(), new Forwarded.Support(question.term(), false)));
-        } else if (content instanceof Forwarded.Answers answers
+                    .send(Notices.encode(context.self(), message.from(), new Notice.Support(question.term(), false)));
+        } else if (content instanceof Notice.Answers answers
+                && answers.outcome() >= 0
+                && answers.outcome() < OUTCOMES
                 && filter.accepts(response(message.from(), context.self(), answers, 0), false)) {
             for (int i = 0; i < answers.count(); i++) {
                 transitions.role().onForwardResponse(response(message.from(), context.self(), answers, i));
@@ -44,7 +51,7 @@ final class ForwardedBatches {
         return content != null;
     }
 
-    private void receive(NodeId from, Forwarded.Commands batch) {
+    private void receive(NodeId from, Notice.Commands batch) {
         ForwardWindow.Seen run = context.forwarded.runOf(from, batch.term(), batch.firstId());
         if (run == null) {
             return;
@@ -53,7 +60,7 @@ final class ForwardedBatches {
         LeaderProposals leader =
                 transitions.role() instanceof Leader role && !batch.isQuery() ? role.openProposals() : null;
         boolean inOrder = batch.afterId() == 0 || hasReached(from, batch.term(), batch.afterId());
-        Forwarded.Answers answers = null;
+        Notice.Answers answers = null;
         for (int i = 0; i < batch.commands().size(); i++) {
             long id = batch.firstId() + i;
             if (run.hasReached(id)) {
@@ -72,12 +79,12 @@ final class ForwardedBatches {
                 }
             }
             inOrder = index != 0;
-            if (answers != null && answers.outcome() == outcome) {
-                answers = new Forwarded.Answers(
-                        batch.term(), answers.firstId(), answers.count() + 1, outcome, answers.firstIndex());
+            if (answers != null && answers.outcome() == outcome.code()) {
+                answers = new Notice.Answers(
+                        batch.term(), answers.firstId(), answers.count() + 1, outcome.code(), answers.firstIndex());
             } else {
                 send(from, answers);
-                answers = new Forwarded.Answers(batch.term(), id, 1, outcome, index);
+                answers = new Notice.Answers(batch.term(), id, 1, outcome.code(), index);
             }
         }
         send(from, answers);
@@ -88,24 +95,25 @@ final class ForwardedBatches {
         return run != null && run.hasReached(requestId);
     }
 
-    private void send(NodeId to, Forwarded.@Nullable Answers answers) {
+    private void send(NodeId to, Notice.@Nullable Answers answers) {
         if (answers != null) {
             context.out()
                     .send(
                             answers.count() == 1
                                     ? response(context.self(), to, answers, 0)
-                                    : ForwardedCodec.encode(context.self(), to, answers));
+                                    : Notices.encode(context.self(), to, answers));
         }
     }
 
-    private static ForwardResponse response(NodeId from, NodeId to, Forwarded.Answers answers, int offset) {
-        boolean appended = answers.outcome() == ForwardOutcome.APPENDED;
+    private static ForwardResponse response(NodeId from, NodeId to, Notice.Answers answers, int offset) {
+        ForwardOutcome outcome = ForwardOutcome.ofCode(answers.outcome());
+        boolean appended = outcome == ForwardOutcome.APPENDED;
         return new ForwardResponse(
                 from,
                 to,
                 answers.term(),
                 answers.firstId() + offset,
-                answers.outcome(),
+                outcome,
                 appended ? answers.firstIndex() + offset : 0,
                 appended ? answers.term() : 0);
     }

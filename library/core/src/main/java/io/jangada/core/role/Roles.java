@@ -162,6 +162,10 @@ public final class Roles {
         return founding.rejectedBy();
     }
 
+    public boolean hasReported(NodeId peer, PeerFeature feature) {
+        return context.features().has(peer, feature);
+    }
+
     /** Returns the other members that are known to lack a feature. */
     public List<NodeId> membersWithout(PeerFeature feature) {
         List<NodeId> members = context.others();

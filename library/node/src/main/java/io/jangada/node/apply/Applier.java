@@ -82,7 +82,7 @@ public final class Applier<R> extends SignalledWorker {
         super("apply");
         this.skips = skips;
         skips.resume(start);
-        skips.survey.connect(this::appliedIndex, this::wake);
+
         this.commands = new CommandChecks(stateMachine, ports.storage(), start, inbox, skips.marks);
         this.ports = ports;
         this.inbox = inbox;

@@ -39,32 +39,31 @@ public final class CallWatchdog {
     private final CallbackExecutor callbacks;
     private final AppendListeners appendListeners;
     private final Map<Thread, Seen> seen = new HashMap<>();
-    private volatile long nextNanos;
+    private volatile long nextNanos = Long.MAX_VALUE;
     private long nextSearchNanos;
     private String advice = "";
 
-    public CallWatchdog(
-            NodeId self,
-            Applier<?> applier,
-            CallbackExecutor callbacks,
-            AppendListeners appendListeners,
-            long nowNanos) {
+    public CallWatchdog(NodeId self, Applier<?> applier, CallbackExecutor callbacks, AppendListeners appendListeners) {
         this.self = self;
         this.applier = applier;
         this.callbacks = callbacks;
         this.appendListeners = appendListeners;
-        this.nextNanos = nowNanos;
-        this.nextSearchNanos = nowNanos;
+    }
+
+    /** Begins the checks. Only a node with threads of its own needs them. */
+    public synchronized void start(long nowNanos) {
+        nextSearchNanos = nowNanos;
+        nextNanos = nowNanos;
     }
 
     /** Runs a check if one is due. Returns the time of the next one. */
     public long check(long nowNanos) {
-        return nowNanos - nextNanos < 0 ? nextNanos : checkNow(nowNanos);
+        return nextNanos == Long.MAX_VALUE || nowNanos - nextNanos < 0 ? nextNanos : checkNow(nowNanos);
     }
 
     /** Returns whether user code runs or waits for a thread. */
     public boolean hasCalls() {
-        return applier.calls().isInCall() || !callbacks.isIdle();
+        return nextNanos != Long.MAX_VALUE && (applier.calls().isInCall() || !callbacks.isIdle());
     }
 
     private synchronized long checkNow(long nowNanos) {

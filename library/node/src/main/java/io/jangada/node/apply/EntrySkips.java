@@ -5,11 +5,11 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 import io.jangada.api.GroupId;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.node.compare.FolderMarks;
-import io.jangada.node.compare.SkipSurvey;
 import io.jangada.node.disk.LogReads;
 import io.jangada.node.disk.UnreadableEntryException;
+import io.jangada.node.folder.FolderMarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A node with the setting waits before the command until a <em>skip record</em> for it is committed.
- *       {@link SkipSurvey} appends that record if all members have {@linkplain FailedCommands failed} at the command. A
+ *       {@code SkipSurvey} appends that record if all members have {@linkplain FailedCommands failed} at the command. A
  *       node without such a failure may have acknowledged it in an earlier run, so it tries it first.
  *   <li>A node that reaches a record without having skipped its command stops. So do releases without this class.
  *   <li>No batch ends between the command and its record. So a stored state in that range has applied the command,
@@ -51,7 +51,8 @@ public final class EntrySkips {
     private final GroupId group;
     private final LogReads log;
     private final long lastAtStart;
-    final SkipSurvey survey;
+    private final SkipWait survey;
+    private final NodeId self;
     final FolderMarks marks;
     final FailedCommands failures;
     private final Set<String> codes = new LinkedHashSet<>();
@@ -72,7 +73,8 @@ public final class EntrySkips {
     private long searchedTo;
     private long searchedTerm;
 
-    public EntrySkips(GroupId group, Stores ports, SkipSurvey survey, FolderMarks marks) {
+    public EntrySkips(GroupId group, NodeId self, Stores ports, SkipWait survey, FolderMarks marks) {
+        this.self = self;
         this.marks = marks;
         this.failures = new FailedCommands(marks);
         this.group = group;
@@ -125,7 +127,7 @@ public final class EntrySkips {
 
     /** Without a data folder, the setting itself records the failure, with the id of this node. */
     private String ownCodeOf(Entry command) {
-        return codeOf(command) + "-" + survey.self;
+        return codeOf(command) + "-" + self;
     }
 
     /** Records a failure at a command, and returns how to skip it, or how to find it if it is null. Thread-safe. */

@@ -1,6 +1,6 @@
 package io.jangada.node.apply;
 
-import io.jangada.node.compare.FolderMarks;
+import io.jangada.node.folder.FolderMarks;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;

@@ -13,7 +13,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
-import io.jangada.node.observe.Observers;
+import io.jangada.node.duty.Turn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,11 +43,11 @@ final class ComparisonRounds {
     private final LocalDigests local;
     private final DigestExchange exchange;
     private final Divergence divergence;
-    final OwnVerdict verdict;
+    private final OwnVerdict verdict;
     private final ComparisonTimer afterLoad;
     private final ComparisonTimer routine;
     private final ComparisonBudget budget;
-    private final Observers observers;
+    private final ReplicaChecks.Parts parts;
     private Membership members = Membership.NONE;
     private LogPosition appended = new LogPosition(0, 0);
     private @Nullable StateComparison published;
@@ -65,8 +65,12 @@ final class ComparisonRounds {
         this.afterLoad = new ComparisonTimer(false, parts.budget(), () -> 0);
         this.routine = new ComparisonTimer(true, parts.budget(), () -> costNanos(parts.snapshots()));
         this.budget = parts.budget();
-        this.observers = parts.observers();
+        this.parts = parts;
         this.nextId = firstId;
+    }
+
+    OwnVerdict verdict() {
+        return verdict;
     }
 
     private long costNanos(SnapshotStore snapshots) {
@@ -93,11 +97,11 @@ final class ComparisonRounds {
 
     /** A new mark cancels the digests of the previous one, so it waits for them. */
     private void appendMark(long afterIndex, Turn turn) {
-        RaftStatus before = turn.raft().status();
+        RaftStatus before = turn.status();
         boolean hasMark = appended.term() == before.term() && appended.index() > Math.min(afterIndex, comparedIndex);
         if (before.leads() && !hasMark && !exchange.isOpen()) {
-            turn.loop().step(new Event.AppendMark(nextId++));
-            if (turn.raft().status().lastIndex() > before.lastIndex()) {
+            turn.step(new Event.AppendMark(nextId++));
+            if (turn.status().lastIndex() > before.lastIndex()) {
                 appended = new LogPosition(before.lastIndex() + 1, before.term());
             }
         }
@@ -126,7 +130,8 @@ final class ComparisonRounds {
             end(each -> each.afterIndex < result.index(), result, turn);
         }
         if (wrong) {
-            turn.loop().fail(String.valueOf(result));
+            String why = String.valueOf(result);
+            parts.marks().afterwards(() -> turn.fail(why, new IllegalStateException(why)));
         }
         if (!waiting.isEmpty()) {
             end(each -> isOverdue(each, turn), null, turn);
@@ -167,17 +172,17 @@ final class ComparisonRounds {
         }
         published = found;
         if (!Objects.equals(known, found)) {
-            turn.loop().publish(found);
+            parts.status().setDivergence(found);
             if (found != null && (known == null || !known.suspects().equals(found.suspects()))) {
                 LOG.error(inGroup("node {}: {}"), turn.self(), found);
-                observers.publish(found);
+                parts.observers().publish(found);
             }
         }
     }
 
     /** Asks for a mark if one is needed. Returns the time of the next turn. */
     long start(Turn turn) {
-        RaftStatus status = turn.raft().status();
+        RaftStatus status = turn.status();
         runTimers(status, turn);
         long dueNanos = Math.min(afterLoad.dueNanos(), routine.dueNanos());
         long afterIndex = local.loadedIndex;
@@ -194,7 +199,7 @@ final class ComparisonRounds {
             if (status.leads()) {
                 appendMark(afterIndex, turn);
             } else if (!status.leader().isNone()) {
-                turn.send(status.leader(), Kind.MARK_REQUEST, 0, 0, afterIndex);
+                StatePeers.send(turn, status.leader(), Kind.MARK_REQUEST, 0, 0, afterIndex);
             }
         }
         return waiting.isEmpty() && !exchange.isOpen() ? dueNanos : Math.min(dueNanos, turn.retryAtNanos());
@@ -206,7 +211,7 @@ final class ComparisonRounds {
                 && !status.leader().isNone()
                 && members.voters().size() + members.learners().size() > 1;
         boolean due = verdict.isAwaited() || (verdict.neededIndex() >= 0 && comparedIndex < local.loadedIndex);
-        boolean loaded = due && possible && local.hasState && !turn.isTooOld(status.leader());
+        boolean loaded = due && possible && local.hasState && !StatePeers.isTooOld(turn, status.leader());
         if (due && !loaded && local.probed && !status.leader().isNone()) {
             // Without digests, a state or a second member, there is nothing to compare.
             boolean tooOld = possible && local.hasState;

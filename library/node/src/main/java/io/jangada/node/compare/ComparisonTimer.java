@@ -1,5 +1,6 @@
 package io.jangada.node.compare;
 
+import io.jangada.node.duty.Turn;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +38,8 @@ final class ComparisonTimer {
         boolean defers = nowNanos >= dueNanos && !routine && budget.isBusy(own, nowNanos);
         if (defers || (!reserved && nowNanos >= dueNanos)) {
             reserved = true;
-            dueNanos =
-                    budget.reserve(routine, costNanos.getAsLong(), turn.peers().size() + 1, nowNanos);
+            dueNanos = budget.reserve(
+                    routine, costNanos.getAsLong(), StatePeers.peers(turn).size() + 1, nowNanos);
         }
         boolean fires = nowNanos >= dueNanos && !defers;
         if (fires || dueNanos == Long.MAX_VALUE) {

@@ -4,6 +4,7 @@ import io.jangada.api.StateComparison;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.duty.Turn;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -62,7 +63,7 @@ final class DigestExchange {
 
     private void answer(NodeId to, AppliedMark own, Turn turn) {
         Kind kind = announced == Kind.DIGEST && verdict.isCopy() ? Kind.DIGEST_OF_COPY : announced;
-        turn.send(to, kind, own.id, local.format, announced == Kind.DIGEST ? own.digest : 0);
+        StatePeers.send(turn, to, kind, own.id, local.format, announced == Kind.DIGEST ? own.digest : 0);
     }
 
     /** Discards the digest of a replica that has left the group. */
@@ -95,14 +96,15 @@ final class DigestExchange {
         if (announced != own.progress) {
             announced = own.progress;
             endNanos = turn.nowNanos() + SLOW_TIMEOUTS * turn.electionNanos() + 10 * own.costNanos;
-            turn.peers().forEach(peer -> answer(peer, own, turn));
+            StatePeers.peers(turn).forEach(peer -> answer(peer, own, turn));
         }
-        List<NodeId> awaited =
-                turn.peers().stream().filter(peer -> isAwaited(peer, own, turn)).toList();
+        List<NodeId> awaited = StatePeers.peers(turn).stream()
+                .filter(peer -> isAwaited(peer, own, turn))
+                .toList();
         open &= announced == Kind.COMPUTING || (!awaited.isEmpty() && turn.nowNanos() - endNanos < 0);
         if (open && turn.nowNanos() - queryAtNanos >= 0) {
             queryAtNanos = turn.retryAtNanos();
-            awaited.forEach(peer -> turn.send(peer, Kind.DIGEST_QUERY, own.id, 0, 0));
+            awaited.forEach(peer -> StatePeers.send(turn, peer, Kind.DIGEST_QUERY, own.id, 0, 0));
         }
         return compare(own, turn);
     }
@@ -110,13 +112,15 @@ final class DigestExchange {
     private boolean isAwaited(NodeId peer, AppliedMark own, Turn turn) {
         Answer answer = answerOf(peer, own.id);
         if (answer == null) {
-            return turn.nowNanos() - startNanos < turn.patienceNanos() && !turn.isTooOld(peer) && !turn.isAbsent(peer);
+            return turn.nowNanos() - startNanos < turn.patienceNanos()
+                    && !StatePeers.isTooOld(turn, peer)
+                    && !StatePeers.isAbsent(turn, peer);
         }
         return answer.notice.kind() == Kind.COMPUTING && turn.nowNanos() - answer.atNanos < turn.patienceNanos();
     }
 
     private @Nullable StateComparison compare(AppliedMark own, Turn turn) {
-        for (NodeId peer : turn.peers()) {
+        for (NodeId peer : StatePeers.peers(turn)) {
             Answer answer = answerOf(peer, own.id);
             Kind kind = answer == null ? Kind.UNKNOWN : answer.notice.kind();
             if (answer != null
@@ -154,8 +158,9 @@ final class DigestExchange {
     /** Returns the members that could have answered for the current mark, but have not. */
     List<NodeId> silent(Turn turn) {
         long id = mark == null ? 0 : mark.id;
-        return turn.peers().stream()
-                .filter(peer -> answerOf(peer, id) == null && !digests.containsKey(peer) && !turn.isTooOld(peer))
+        return StatePeers.peers(turn).stream()
+                .filter(peer ->
+                        answerOf(peer, id) == null && !digests.containsKey(peer) && !StatePeers.isTooOld(turn, peer))
                 .toList();
     }
 
@@ -169,7 +174,7 @@ final class DigestExchange {
         return otherFormat
                 ? "the other members have another digestFormat(), whose default is stateMachineVersion(). Return a"
                         + " constant while the bytes of the digest stay the same"
-                : turn.peers() + " have sent no digest in time. Check that they run and supply digests";
+                : StatePeers.peers(turn) + " have sent no digest in time. Check that they run and supply digests";
     }
 
     /** Returns whether this node cannot read its state for a digest, although another member can. */

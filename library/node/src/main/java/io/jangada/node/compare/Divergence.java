@@ -39,7 +39,10 @@ final class Divergence {
             long index, NodeId self, Membership members, Map<NodeId, Long> digests, Set<NodeId> copies) {
         boolean differ = Set.copyOf(digests.values()).size() > 1;
         Map<NodeId, Long> opinions = new HashMap<>(digests);
-        if (differ || !Turn.withState(members).stream().filter(members::isVoter).allMatch(digests::containsKey)) {
+        if (differ
+                || !StatePeers.withState(members).stream()
+                        .filter(members::isVoter)
+                        .allMatch(digests::containsKey)) {
             opinions.keySet().removeAll(copies);
         }
         Long agreed = agreed(members, opinions);
@@ -47,7 +50,7 @@ final class Divergence {
         List<NodeId> equal = new ArrayList<>();
         List<NodeId> suspects = new ArrayList<>();
         List<NodeId> missing = new ArrayList<>();
-        for (NodeId member : Turn.withState(members)) {
+        for (NodeId member : StatePeers.withState(members)) {
             Long digest = digests.get(member);
             if (digest == null) {
                 missing.add(member);

@@ -30,7 +30,7 @@ public final class LocalDigests {
         public void close() {}
     }
 
-    final int version;
+    private final int version;
     final int format;
 
     /** True if the state machine is known to supply digests. */
@@ -65,6 +65,10 @@ public final class LocalDigests {
         if (version < 0) {
             throw new IllegalArgumentException("stateMachineVersion() is " + version + "; it must be 0 or more");
         }
+    }
+
+    public int version() {
+        return version;
     }
 
     /** Sets the callback that requests a call of {@link #compute}. */

@@ -2,7 +2,9 @@ package io.jangada.node.compare;
 
 import io.jangada.api.StateComparison;
 import io.jangada.core.model.NodeId;
-import io.jangada.node.compare.FolderMarks.Mark;
+import io.jangada.node.duty.Turn;
+import io.jangada.node.folder.FolderMarks;
+import io.jangada.node.folder.FolderMarks.Mark;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,11 @@ public final class OwnVerdict {
     /** Returns why it has passed without the digest of another member, or null. */
     public @Nullable String whyNotCompared() {
         return confirmedIndex >= neededIndex ? null : obstacle;
+    }
+
+    /** Returns a number that changes with the facts on which the readiness of the node depends. */
+    int summary() {
+        return (hasPassed() ? 1 : 0) + (isOutvoted() ? 2 : 0);
     }
 
     boolean isAwaited() {
@@ -100,7 +107,7 @@ public final class OwnVerdict {
             List<NodeId> silent = exchange.silent(turn);
             boolean complete = suspect
                     ? silent.stream().noneMatch(turn.members()::isVoter)
-                    : !silent.contains(turn.raft().status().leader());
+                    : !silent.contains(turn.status().leader());
             passedIndex = complete ? result.index() : passedIndex;
         }
     }

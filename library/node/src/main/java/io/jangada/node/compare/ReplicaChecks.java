@@ -6,12 +6,16 @@ import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
-import io.jangada.core.Raft;
+import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import io.jangada.node.NodeConfig;
+import io.jangada.node.duty.Duty;
+import io.jangada.node.duty.Turn;
+import io.jangada.node.folder.FolderMarks;
 import io.jangada.node.observe.Observers;
+import io.jangada.node.observe.PublishedStatus;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
@@ -22,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
@@ -30,8 +33,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes calls and notices about digests and versions to the thread of the loop, and runs their work there. */
-public final class ReplicaChecks {
+/** The duty that compares the states of the members. It also passes the calls for digests and versions to the loop. */
+public final class ReplicaChecks implements Duty {
     private static final int MAX_WAITING = 1_024;
 
     /** The parts of a node that the checks use. */
@@ -42,38 +45,37 @@ public final class ReplicaChecks {
             CallbackExecutor callbacks,
             ComparisonBudget budget,
             FolderMarks marks,
-            Clock clock) {}
+            Clock clock,
+            PublishedStatus status,
+            Consumer<Effects.ReadChunk> reader) {}
 
-    public final SkipSurvey skips;
-    public final ClockSurvey clocks;
-    private final Raft raft;
     private final Supplier<NodeConfig> config;
     private final LocalDigests local;
     private final Parts parts;
     private final ComparisonRounds comparisons;
-    private final VersionSurvey versions;
+    private final Supplier<VersionSurvey> versions;
     private final SnapshotGate gate = new SnapshotGate();
-    private final Queue<Consumer<Turn>> input = new LinkedBlockingQueue<>(2 * MAX_WAITING);
+
     private final Queue<RequestFuture<?>> calls = new LinkedBlockingQueue<>(MAX_WAITING);
 
-    public ReplicaChecks(Raft raft, Supplier<NodeConfig> config, LocalDigests local, Parts parts, long seed) {
-        this.raft = raft;
+    public ReplicaChecks(
+            Supplier<NodeConfig> config,
+            LocalDigests local,
+            Parts parts,
+            Supplier<VersionSurvey> versions,
+            long firstId) {
         this.config = config;
         this.local = local;
         this.parts = parts;
-        // Ids must differ between nodes and runs, even if their seeds are close together.
-        long firstId = new SplittableRandom(seed).nextLong() >>> 2;
-        this.comparisons = new ComparisonRounds(raft.status().self(), local, parts, firstId);
-        this.versions = new VersionSurvey(local.version, firstId);
-        this.skips = new SkipSurvey(raft.status().self(), parts.inbox);
-        this.clocks = new ClockSurvey(parts.clock, parts.inbox, firstId);
+        this.comparisons = new ComparisonRounds(config.get().raft().self(), local, parts, firstId);
+        this.versions = versions;
     }
 
     /** See {@code RaftNode.compareStates}. Thread-safe. */
     public CompletableFuture<StateComparison> compare(long deadlineNanos, Consumer<Request.Read<?>> reader) {
         return afterRead(deadlineNanos, reader, (future, turn) -> {
-            long index = raft.status().commitIndex();
-            if (local.supported && !turn.isTooOld(raft.status().leader())) {
+            long index = turn.status().commitIndex();
+            if (local.supported && !StatePeers.isTooOld(turn, turn.status().leader())) {
                 comparisons.request(index, deadlineNanos, turn, (result, ended) -> finish(future, result));
             } else {
                 future.succeed(Divergence.judge(index, turn.self(), turn.members(), Map.of(), Set.of()));
@@ -92,7 +94,8 @@ public final class ReplicaChecks {
 
     /** See {@code RaftNode.stateMachineVersions}. Thread-safe. */
     public CompletableFuture<Map<NodeId, Integer>> versions(Consumer<Request.Read<?>> reader) {
-        return afterRead(Long.MAX_VALUE, reader, versions::request);
+        return afterRead(
+                Long.MAX_VALUE, reader, (future, turn) -> versions.get().request(future, turn));
     }
 
     /** After a linearizable read, this node has all earlier commands and members. The read fails on a stopped node. */
@@ -111,28 +114,18 @@ public final class ReplicaChecks {
                 new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, Math.min(deadlineNanos, limitNanos));
         reader.accept(read);
         read.future.whenComplete((done, failure) -> {
-            if (failure != null || !offer(turn -> work.accept(future, turn))) {
-                future.fail(failure != null ? failure : RequestErrors.overloaded());
+            if (failure == null) {
+                parts.inbox.run(turn -> work.accept(future, turn));
+            } else {
+                future.fail(failure);
             }
         });
         return future;
     }
 
-    /** Queues a notice. Without room for it, it is lost as on a network. Thread-safe. */
-    public void receive(StateNotice notice) {
-        switch (notice.kind()) {
-            case UNKNOWN -> {}
-            case VERSION, VERSION_QUERY -> offer(turn -> versions.receive(notice, turn));
-            case SKIP, SKIP_QUERY -> offer(turn -> skips.receive(notice, turn));
-            case CLOCK, CLOCK_QUERY -> offer(turn -> clocks.receive(notice, turn));
-            default -> offer(turn -> comparisons.receive(notice, turn));
-        }
-    }
-
-    private boolean offer(Consumer<Turn> work) {
-        boolean accepted = input.offer(work);
-        parts.inbox.wake();
-        return accepted;
+    @Override
+    public void receive(Message message, Turn turn) {
+        comparisons.receive((StateNotice) message, turn);
     }
 
     /** Returns whether a later {@link #run} reads this piece of a snapshot. Only for the thread of the loop. */
@@ -145,41 +138,33 @@ public final class ReplicaChecks {
         return true;
     }
 
-    public FolderMarks marks() {
-        return parts.marks;
-    }
-
-    public ComparisonBudget budget() {
-        return parts.budget;
-    }
-
     public OwnVerdict verdict() {
-        return comparisons.verdict;
+        return comparisons.verdict();
     }
 
     /** Records that the state may become a copy. Call it before a piece is stored. Only for the thread of the loop. */
     public void receivesSnapshot(long index) {
         if (!local.probed || local.supported) {
-            comparisons.verdict.receivesSnapshot(index);
+            comparisons.verdict().receivesSnapshot(index);
         }
     }
 
-    /** Does the due work, and returns the time of the next call. Only for the thread of the loop. */
-    public long run(LoopAccess loop, long nowNanos) {
-        Turn turn = new Turn(raft, loop, config.get(), nowNanos);
-        for (int left = input.size(); left > 0; left--) {
-            input.remove().accept(turn);
-        }
+    @Override
+    public long run(Turn turn) {
+        int before = verdict().summary();
         comparisons.judge(turn);
         if (!gate.isEmpty()) {
-            gate.run(turn, comparisons);
+            gate.run(turn, comparisons, parts.reader);
         }
-        long dueNanos = Math.min(skips.run(turn), clocks.run(turn));
-        return Math.min(dueNanos, Math.min(comparisons.start(turn), versions.run(turn)));
+        long dueNanos = comparisons.start(turn);
+        if (verdict().summary() != before) {
+            turn.changed();
+        }
+        return verdict().isAwaited() || !gate.isEmpty() ? Math.min(dueNanos, WITH_TICKS) : dueNanos;
     }
 
-    /** Fails the open calls, because the node has stopped. Thread-safe. */
-    public void failAll(Supplier<RaftException> why) {
+    @Override
+    public void stopped(Supplier<RaftException> why) {
         List.copyOf(calls).forEach(future -> future.fail(why.get()));
     }
 }

@@ -4,9 +4,11 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
 import io.jangada.core.step.Effects;
+import io.jangada.node.duty.Turn;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Holds the pieces of a snapshot until this leader has compared its state, so that a leader that is outvoted sends
@@ -33,13 +35,13 @@ final class SnapshotGate {
         return held.isEmpty();
     }
 
-    void run(Turn turn, ComparisonRounds comparisons) {
-        RaftStatus status = turn.raft().status();
+    void run(Turn turn, ComparisonRounds comparisons, Consumer<Effects.ReadChunk> reader) {
+        RaftStatus status = turn.status();
         held.values()
                 .removeIf(chunk -> !status.leads()
                         || chunk.term() != status.term()
                         || !turn.members().isMember(chunk.peer()));
-        if (held.isEmpty() || comparisons.verdict.isOutvoted()) {
+        if (held.isEmpty() || comparisons.verdict().isOutvoted()) {
             return;
         }
         boolean open = turn.nowNanos() < openUntilNanos || !canCompare(turn);
@@ -47,7 +49,7 @@ final class SnapshotGate {
             if (open || chunk.snapshot().index() <= clearedIndex) {
                 clearedIndex = Math.max(clearedIndex, chunk.snapshot().index());
                 held.remove(chunk.peer());
-                turn.loop().read(chunk);
+                reader.accept(chunk);
             }
         }
         if (!held.isEmpty() && !waits) {
@@ -63,7 +65,8 @@ final class SnapshotGate {
 
     /** Without another member and a majority for the mark, waiting would only delay the recovery of the group. */
     private static boolean canCompare(Turn turn) {
-        return turn.peers().stream().anyMatch(peer -> !turn.isAbsent(peer) && !turn.isTooOld(peer))
-                && Quorum.isMajority(turn.members(), voter -> !turn.isAbsent(voter));
+        return StatePeers.peers(turn).stream()
+                        .anyMatch(peer -> !StatePeers.isAbsent(turn, peer) && !StatePeers.isTooOld(turn, peer))
+                && Quorum.isMajority(turn.members(), voter -> !StatePeers.isAbsent(turn, voter));
     }
 }

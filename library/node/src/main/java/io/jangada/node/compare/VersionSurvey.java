@@ -1,8 +1,11 @@
 package io.jangada.node.compare;
 
+import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.duty.Duty;
+import io.jangada.node.duty.Turn;
 import io.jangada.node.request.RequestFuture;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +20,7 @@ import java.util.TreeSet;
  * Asks the members for the versions of their state machines. Only an answer to a question after the call counts,
  * because a member can restart with older code. Only for the thread of the loop.
  */
-final class VersionSurvey {
+public final class VersionSurvey implements Duty {
     private record Call(long number, long deadlineNanos, RequestFuture<Map<NodeId, Integer>> future) {}
 
     private final List<Call> calls = new ArrayList<>();
@@ -26,7 +29,7 @@ final class VersionSurvey {
     private long number;
     private long askAtNanos;
 
-    VersionSurvey(int own, long firstNumber) {
+    public VersionSurvey(int own, long firstNumber) {
         this.own = own;
         this.number = firstNumber;
     }
@@ -36,31 +39,33 @@ final class VersionSurvey {
         askAtNanos = turn.nowNanos();
     }
 
-    void receive(StateNotice notice, Turn turn) {
+    @Override
+    public void receive(Message message, Turn turn) {
+        StateNotice notice = (StateNotice) message;
         if (notice.kind() == Kind.VERSION_QUERY) {
-            turn.send(notice.from(), Kind.VERSION, notice.id(), 0, own);
+            StatePeers.send(turn, notice.from(), Kind.VERSION, notice.id(), 0, own);
         } else if (!calls.isEmpty() && notice.id() <= number) {
             answers.put(notice.from(), notice);
         }
     }
 
-    /** Returns the time of the next turn. */
-    long run(Turn turn) {
+    @Override
+    public long run(Turn turn) {
         if (calls.isEmpty()) {
             answers.clear();
-            return Long.MAX_VALUE;
+            return NEVER;
         }
         // The latest change of the members may still be undone.
-        Set<NodeId> peers = new TreeSet<>(turn.peers());
-        peers.addAll(Turn.withState(
-                turn.raft().membershipAt(turn.raft().status().commitIndex()).membership()));
+        Set<NodeId> peers = new TreeSet<>(StatePeers.peers(turn));
+        peers.addAll(StatePeers.withState(
+                turn.raft().membershipAt(turn.status().commitIndex()).membership()));
         peers.remove(turn.self());
         calls.removeIf(call -> ends(call, peers, turn));
         if (!calls.isEmpty() && turn.nowNanos() >= askAtNanos) {
             askAtNanos = turn.retryAtNanos();
-            peers.forEach(peer -> turn.send(peer, Kind.VERSION_QUERY, number, 0, 0));
+            peers.forEach(peer -> StatePeers.send(turn, peer, Kind.VERSION_QUERY, number, 0, 0));
         }
-        return calls.isEmpty() ? Long.MAX_VALUE : Math.min(askAtNanos, calls.get(0).deadlineNanos);
+        return calls.isEmpty() ? NEVER : Math.min(askAtNanos, calls.get(0).deadlineNanos);
     }
 
     private boolean ends(Call call, Set<NodeId> peers, Turn turn) {
@@ -69,7 +74,7 @@ final class VersionSurvey {
             StateNotice answer = answers.get(peer);
             if (answer != null && answer.id() >= call.number) {
                 versions.put(peer, (int) answer.value());
-            } else if (turn.isTooOld(peer) || turn.nowNanos() >= call.deadlineNanos) {
+            } else if (StatePeers.isTooOld(turn, peer) || turn.nowNanos() >= call.deadlineNanos) {
                 versions.put(peer, 0);
             } else {
                 return false;

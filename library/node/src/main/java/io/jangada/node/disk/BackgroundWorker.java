@@ -16,8 +16,9 @@ import io.jangada.node.request.Inbox;
 import io.jangada.node.thread.SignalledWorker;
 import java.util.List;
 import java.util.Queue;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,17 +32,25 @@ public final class BackgroundWorker extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundWorker.class);
     private static final byte[] EMPTY = new byte[0];
 
-    public final LogReads log;
+    private final LogReads log;
     private final SnapshotStore snapshots;
     private final Inbox<?> inbox;
     private final Observers observers;
     private final Meters meters;
     private final Queue<Runnable> queue = new MpscUnboundedAtomicArrayQueue<>(64);
-    private volatile Runnable snapshotUnreadable = () -> {};
-    private volatile Consumer<UnreadableEntryException> entryUnreadable = failure -> {};
+    private final Runnable snapshotUnreadable;
+    private final Queue<UnreadableEntryException> unreadable = new ConcurrentLinkedQueue<>();
 
-    public BackgroundWorker(LogReads log, SnapshotStore snapshots, Inbox<?> inbox, Observers observers, Meters meters) {
+    /** @param snapshotUnreadable runs on this worker's thread when the newest snapshot cannot be read for a follower */
+    public BackgroundWorker(
+            LogReads log,
+            SnapshotStore snapshots,
+            Inbox<?> inbox,
+            Observers observers,
+            Meters meters,
+            Runnable snapshotUnreadable) {
         super("background");
+        this.snapshotUnreadable = snapshotUnreadable;
         this.log = log;
         this.snapshots = snapshots;
         this.inbox = inbox;
@@ -49,14 +58,14 @@ public final class BackgroundWorker extends SignalledWorker {
         this.meters = meters;
     }
 
-    /** Sets the callback that runs, on this worker's thread, when the newest snapshot cannot be read for a follower. */
-    public void onSnapshotUnreadable(Runnable callback) {
-        snapshotUnreadable = callback;
+    /** Returns whether {@link #pollUnreadable} has a result. Thread-safe. */
+    public boolean hasUnreadable() {
+        return !unreadable.isEmpty();
     }
 
-    /** Sets the callback that runs, on the thread of the loop, when an entry cannot be read for another member. */
-    public void onEntryUnreadable(Consumer<UnreadableEntryException> callback) {
-        entryUnreadable = callback;
+    /** Takes the next entry that could not be read for another member, or returns null. Thread-safe. */
+    public @Nullable UnreadableEntryException pollUnreadable() {
+        return unreadable.poll();
     }
 
     /** Reads entries for a follower. If the disk cannot read the first one, the result is empty. */
@@ -75,7 +84,7 @@ public final class BackgroundWorker extends SignalledWorker {
         try {
             return log.read(fromIndex, toIndex, maxBytes);
         } catch (UnreadableEntryException e) {
-            inbox.report(new Inbox.Task(() -> entryUnreadable.accept(e)));
+            unreadable.add(e); // The event with the empty result wakes the duties.
             return List.of();
         }
     }

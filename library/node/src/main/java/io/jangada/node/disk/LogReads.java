@@ -89,10 +89,9 @@ public final class LogReads {
         copies.add(entries);
     }
 
-    /** Removes the copies of compacted entries. Only for the thread of the loop. */
-    public void removeBefore(long firstIndex) {
-        if (!copies.isEmpty()) {
-            copies.removeIf(copy -> lastIndexOf(copy) < firstIndex);
-        }
+    /** Removes the copies of compacted entries, and returns whether others remain. Only for the thread of the loop. */
+    public boolean removeBefore(long firstIndex) {
+        copies.removeIf(copy -> lastIndexOf(copy) < firstIndex);
+        return !copies.isEmpty();
     }
 }

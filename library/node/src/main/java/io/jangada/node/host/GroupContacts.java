@@ -51,7 +51,7 @@ final class GroupContacts {
     private boolean anyWaiting;
 
     /** True if the host of a member runs a group that was recovered from this one. */
-    boolean anySuccessor;
+    private boolean anySuccessor;
 
     /** True if a row of this group has changed on any host since the latest {@link #refresh}. */
     private volatile boolean outdated = true;
@@ -117,6 +117,10 @@ final class GroupContacts {
     }
 
     /** Records that another host has changed its row of this group. Thread-safe. */
+    boolean seesSuccessor() {
+        return anySuccessor;
+    }
+
     void rowChanged() {
         outdated = true;
     }

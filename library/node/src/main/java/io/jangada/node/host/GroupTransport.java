@@ -17,12 +17,15 @@ import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.disk.Journal;
-import io.jangada.node.loop.LoopMeter;
+import io.jangada.node.life.Standing;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.memory.HostMemory;
+import io.jangada.node.observe.RecentDelays;
+import io.jangada.node.observe.Slowness;
 import io.jangada.node.request.Inbox;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,6 +35,17 @@ import java.util.concurrent.CompletableFuture;
  */
 @ReadsExtensions
 public final class GroupTransport implements Transport {
+    /** The parts of a node that its host observes. */
+    public record Parts(
+            Raft raft,
+            Inbox<?> inbox,
+            Journal journal,
+            Applier<?> applier,
+            Standing standing,
+            Slowness slowness,
+            LoopReports reports,
+            CallWatchdog watchdog) {}
+
     private final GroupId id;
     private final Transport transport;
     private final HostedGroups groups;
@@ -57,17 +71,26 @@ public final class GroupTransport implements Transport {
         return groups.memory();
     }
 
-    /** Returns the timers for the event loop of this group. */
-    public LoopTimers timersFor(
-            Raft raft, Inbox<?> inbox, Journal journal, Applier<?> applier, LoopReports reports, LoopMeter meter) {
-        journal.measureOnRequest(groups::spaceIsLow);
-        journal.joinIfShared(groups.journal());
-        leadership.attach(inbox);
+    /**
+     * Returns how late the loops of this host run. Its heartbeats measure that, because they do not wait for groups.
+     */
+    public RecentDelays lateness() {
+        return groups.loopLag().pauses;
+    }
 
-        HostedLoop hosted =
-                new HostedLoop(raft, contacts, leadership, applier, groups.loopLag(), inbox, journal, reports, meter);
+    /** Returns whether the heartbeats show that a member has recovered the group. Only for the thread of the loop. */
+    public boolean seesSuccessor() {
+        return contacts.seesSuccessor();
+    }
+
+    /** Returns the timers for the event loop of this group. */
+    public LoopTimers timersFor(Parts parts) {
+        parts.journal.measureOnRequest(groups::spaceIsLow);
+        parts.journal.joinIfShared(groups.journal());
+        leadership.attach(parts.inbox);
+        HostedLoop hosted = new HostedLoop(parts, contacts, leadership, groups.loopLag());
         groups.add(id, hosted);
-        contacts.publish(raft.status());
+        contacts.publish(parts.raft.status());
         return hosted;
     }
 

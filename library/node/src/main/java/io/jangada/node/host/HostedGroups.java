@@ -65,7 +65,7 @@ public final class HostedGroups extends SignalledWorker {
 
     /** See {@link io.jangada.node.SharedTransport#shrinkLog}. */
     public void shrinkLog(GroupId group) {
-        Optional.ofNullable(loops.get(group)).ifPresent(loop -> loop.applier.trigger.shrinkLog());
+        Optional.ofNullable(loops.get(group)).ifPresent(HostedLoop::shrinkLog);
     }
 
     void remove(GroupId group) {
@@ -147,7 +147,7 @@ public final class HostedGroups extends SignalledWorker {
             boolean ready = !loops.isEmpty();
             for (HostedLoop loop : loops.values()) {
                 loop.check(nowNanos);
-                ready &= loop.ready;
+                ready &= loop.isReady();
                 fit &= !loop.isUnfitToLead();
                 if (all || turn-- == 0) {
                     loop.measureSpace();

@@ -8,9 +8,10 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.disk.Journal;
-import io.jangada.node.loop.LoopMeter;
+import io.jangada.node.life.Standing;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
+import io.jangada.node.observe.Slowness;
 import io.jangada.node.request.Inbox;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -28,7 +29,10 @@ final class HostedLoop extends LoopTimers {
     /** An idle leader still sends a round at this interval, for changes that no row shows. */
     private static final long ROUND_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    final Applier<?> applier;
+    private final Raft raft;
+    private final Applier<?> applier;
+    private final Standing standing;
+    private final Slowness slowness;
     private final GroupContacts contacts;
     private final GroupLeadership leadership;
     private final ApplyLag lag;
@@ -36,7 +40,7 @@ final class HostedLoop extends LoopTimers {
     private final Inbox<?> inbox;
     private final Journal journal;
     private final LoopReports reports;
-    private final LoopMeter meter;
+
     private final ObjLongConsumer<NodeId> onContact = this::contact;
 
     /**
@@ -61,38 +65,25 @@ final class HostedLoop extends LoopTimers {
 
     private long checkedTurn;
 
-    HostedLoop(
-            Raft raft,
-            GroupContacts contacts,
-            GroupLeadership leadership,
-            Applier<?> applier,
-            LoopLag loopLag,
-            Inbox<?> inbox,
-            Journal journal,
-            LoopReports reports,
-            LoopMeter meter) {
-        super(raft, loopLag.pauses, journal);
+    HostedLoop(GroupTransport.Parts parts, GroupContacts contacts, GroupLeadership leadership, LoopLag loopLag) {
+        super(parts.raft(), parts.watchdog());
+        this.raft = parts.raft();
         this.contacts = contacts;
         this.leadership = leadership;
-        this.applier = applier;
+        this.applier = parts.applier();
+        this.standing = parts.standing();
+        this.slowness = parts.slowness();
         this.lag = new ApplyLag(applier::appliedIndex, raft.status().lastIndex());
         this.loopLag = loopLag;
-        this.inbox = inbox;
-        this.journal = journal;
-        this.reports = reports;
-        this.meter = meter;
+        this.inbox = parts.inbox();
+        this.journal = parts.journal();
+        this.reports = parts.reports();
         this.steadyDelayNanos = contacts.timing().electionTimeoutMinNanos() / 2;
     }
 
     @Override
     public long checkIntervalNanos(Timing timing) {
         return Math.max(timing.heartbeatIntervalNanos(), steadyDelayNanos);
-    }
-
-    /** The heartbeats of the host measure this, because they do not wait for busy groups. */
-    @Override
-    public long measureLateness(long intervalNanos, long nowNanos) {
-        return Long.MAX_VALUE;
     }
 
     @Override
@@ -117,6 +108,9 @@ final class HostedLoop extends LoopTimers {
     public boolean isTickDue(RaftStatus status, long nowNanos) {
         if (contacts.publish(status)) {
             contacts.refresh(onContact);
+            if (contacts.seesSuccessor()) {
+                inbox.wake();
+            }
         }
         leadership.runTurn(raft, status, nowNanos);
         diskUnfit = !raft.hasAmpleSpace() || raft.diskStall(nowNanos).isThere();
@@ -160,8 +154,7 @@ final class HostedLoop extends LoopTimers {
         if (!idle) {
             return raft.nextDeadline() + delayNanos;
         }
-        return Math.min(
-                meter.deadlineNanos(), status.leads() ? raft.nextDeadline() + ROUND_INTERVAL_NANOS : Long.MAX_VALUE);
+        return status.leads() ? raft.nextDeadline() + ROUND_INTERVAL_NANOS : Long.MAX_VALUE;
     }
 
     @Override
@@ -192,9 +185,13 @@ final class HostedLoop extends LoopTimers {
         return idle && row() != null;
     }
 
-    @Override
-    public boolean seesSuccessor() {
-        return contacts.anySuccessor;
+    /** Thread-safe. */
+    boolean isReady() {
+        return standing.isReady();
+    }
+
+    void shrinkLog() {
+        applier.trigger.shrinkLog();
     }
 
     GroupLeadership leadership() {

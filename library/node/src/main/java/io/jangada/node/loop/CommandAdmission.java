@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Concurrent callers can pass the check together, so the loop checks the limits again. Thread-safe.
  */
-final class CommandAdmission {
+public final class CommandAdmission {
     static final int COMMANDS_IN_OVERLOAD = 10_000;
     static final long OVERLOAD_NANOS = 1_000_000_000;
 
@@ -40,7 +40,7 @@ final class CommandAdmission {
 
     private volatile long rejectedAtNanos;
 
-    CommandAdmission(
+    public CommandAdmission(
             NodeConfig config,
             Inbox<?> inbox,
             OpenProposals<?> open,
@@ -71,8 +71,7 @@ final class CommandAdmission {
      * @param earlier the number of accepted commands of the same call, which are not queued yet
      * @param earlierBytes their weight
      */
-    @Nullable
-    RaftException rejection(byte[] command, int earlier, long earlierBytes) {
+    public @Nullable RaftException rejection(byte[] command, int earlier, long earlierBytes) {
         if (command.length > limits.maxCommandBytes()) {
             return RequestErrors.tooLarge(command, limits.maxCommandBytes());
         }
@@ -128,7 +127,7 @@ final class CommandAdmission {
     }
 
     /** Returns whether this node has recently rejected a command because of overload. */
-    boolean rejects(long nowNanos) {
+    public boolean rejects(long nowNanos) {
         return nowNanos - rejectedAtNanos < OVERLOAD_NANOS;
     }
 }

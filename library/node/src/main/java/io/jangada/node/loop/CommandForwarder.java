@@ -2,7 +2,6 @@ package io.jangada.node.loop;
 
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Timing;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReadIndexRequest;
@@ -10,18 +9,19 @@ import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
-import io.jangada.core.replication.Forwarded;
-import io.jangada.core.replication.ForwardedCodec;
+import io.jangada.core.notice.Notice;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.duty.Duty;
+import io.jangada.node.duty.Turn;
 import io.jangada.node.request.OpenProposals;
+import io.jangada.node.time.ClockSurvey;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,112 +30,109 @@ import org.jspecify.annotations.Nullable;
  * <p>If an answer is missing, the link may only be slow. So this class sends a query without the bytes, and repeats a
  * command only after its rejection. Only for the thread of the loop.
  */
-final class CommandForwarder {
+public final class CommandForwarder implements Duty {
     private static final long SESSION_PAUSE_NANOS = 2_000_000;
     /** The probes that a leader must answer, without confirming its support, to count as an older release. */
     private static final int MAX_PROBES = 8;
 
-    private final NodeLoop<?> loop;
+    private static final Consumer<byte[]> UNCHANGED = command -> {};
+
     private final OpenProposals<?> proposals;
-    private final EffectExecutor<?> executor;
+    private final Supplier<ClockSurvey> clocks;
     private final Applier<?> applier;
     private final boolean forwards;
     private final int maxBatchBytes;
-    /** The features of each peer, if the transport reports them. */
-    private final Map<NodeId, Set<PeerFeature>> features = new HashMap<>();
+    /** The leader that ignores batches, although its transport has reported the feature. */
+    private NodeId refuted = NodeId.NONE;
 
-    /** The latest terms whose leaders were asked for {@link Forwarded.Support}, and have confirmed it. */
+    /** The latest terms whose leaders were asked for {@link Notice.Support}, and have confirmed it. */
     private long askedTerm;
 
     private long confirmedTerm;
     /** The number of probes that the leader of {@link #askedTerm} has yet to answer; also the id of the next one. */
     private int probesLeft = MAX_PROBES;
 
-    private Timing timing;
     /** True if the commands wait until {@link #dueNanos}. */
     private boolean rests;
     /** The time of the next query, or the end of the rest. */
     private long dueNanos = Long.MAX_VALUE;
 
-    CommandForwarder(
-            RaftConfig config,
-            NodeLoop<?> loop,
-            OpenProposals<?> proposals,
-            EffectExecutor<?> executor,
-            Applier<?> applier) {
+    public CommandForwarder(
+            RaftConfig config, OpenProposals<?> proposals, Applier<?> applier, Supplier<ClockSurvey> clocks) {
         this.applier = applier;
-        this.loop = loop;
         this.proposals = proposals;
-        this.executor = executor;
+        this.clocks = clocks;
         this.forwards = config.options().forwardProposals();
         this.maxBatchBytes = config.limits().maxAppendBytes();
-        this.timing = config.timing();
     }
 
-    void setTiming(Timing value) {
-        timing = value;
+    void connected(NodeId peer) {
+        refuted = peer.equals(refuted) ? NodeId.NONE : refuted;
     }
 
-    void connected(NodeId peer, @Nullable Set<PeerFeature> reported) {
-        features.compute(peer, (node, previous) -> reported);
-    }
-
-    void received(Message message, long nowNanos) {
-        RaftStatus status = loop.raftStatus();
-        if (ForwardedCodec.decodeNotice(message) instanceof Forwarded.Support answer
+    @Override
+    public void receive(NodeId from, Notice notice, Turn turn) {
+        if (notice instanceof Notice.Support answer
                 && !answer.asks()
                 && answer.term() > confirmedTerm
                 && answer.term() == askedTerm) {
-            dueNanos = readsBatches(status) ? dueNanos : nowNanos;
+            dueNanos = readsBatches(turn) ? dueNanos : turn.nowNanos();
             confirmedTerm = answer.term();
-        } else if (message instanceof ReadIndexResponse answer
+        }
+    }
+
+    @Override
+    public void receive(Message message, Turn turn) {
+        if (message instanceof ReadIndexResponse answer
                 && answer.requestId() == probesLeft
                 && answer.term() == askedTerm
-                && answer.from().equals(status.leader())
-                && isUnconfirmed(status)) {
+                && answer.from().equals(turn.status().leader())
+                && isUnconfirmed(turn)) {
             if (--probesLeft > 0) {
-                probe(status, nowNanos);
+                probe(turn, turn.nowNanos());
             } else {
                 // A custom transport can report all features for an older release, which ignores the batches.
-                features.remove(status.leader());
+                refuted = answer.from();
                 probesLeft = MAX_PROBES;
-                leaderChanged(status, nowNanos);
+                leaderChanged(turn, turn.nowNanos());
             }
         }
     }
 
     /** Returns whether only the transport has reported that the leader reads batches. */
-    private boolean isUnconfirmed(RaftStatus status) {
-        return confirmedTerm != status.term() && readsBatches(status);
+    private boolean isUnconfirmed(Turn turn) {
+        return confirmedTerm != turn.status().term() && readsBatches(turn);
     }
 
-    private boolean readsBatches(RaftStatus status) {
-        return !status.leader().isNone()
-                && (confirmedTerm == status.term()
-                        || features.getOrDefault(status.leader(), Set.of()).contains(PeerFeature.ORDERED_COMMANDS));
+    private boolean readsBatches(Turn turn) {
+        NodeId leader = turn.status().leader();
+        return !leader.isNone()
+                && (confirmedTerm == turn.status().term()
+                        || (!leader.equals(refuted) && turn.raft().hasReported(leader, PeerFeature.ORDERED_COMMANDS)));
     }
 
     /** Asks the leader whether it reads batches. If that is unknown, the first commands of a term wait a moment. */
-    private void askForSupport(RaftStatus status, long nowNanos) {
-        executor.send(
-                ForwardedCodec.encode(status.self(), status.leader(), new Forwarded.Support(status.term(), true)));
+    private void askForSupport(Turn turn, long nowNanos) {
+        RaftStatus status = turn.status();
+        turn.send(status.leader(), new Notice.Support(status.term(), true));
         if (askedTerm != status.term()) {
             askedTerm = status.term();
-            rest(nowNanos);
+            rest(turn, nowNanos);
         }
     }
 
     /** Asks for support, and adds a request that each release rejects. So an older leader differs from a lost link. */
-    private void probe(RaftStatus status, long nowNanos) {
+    private void probe(Turn turn, long nowNanos) {
+        RaftStatus status = turn.status();
         probesLeft = askedTerm != status.term() ? MAX_PROBES : probesLeft;
         askedTerm = status.term();
-        askForSupport(status, nowNanos);
-        executor.send(new ReadIndexRequest(status.self(), status.leader(), 0, probesLeft));
+        askForSupport(turn, nowNanos);
+        turn.send(new ReadIndexRequest(status.self(), status.leader(), 0, probesLeft));
     }
 
-    private void rest(long nowNanos) {
+    private void rest(Turn turn, long nowNanos) {
         rests = true;
-        dueNanos = nowNanos + timing.heartbeatIntervalNanos();
+        dueNanos = nowNanos + turn.timing().heartbeatIntervalNanos();
     }
 
     /** Returns the latest time for the next {@link #send}. */
@@ -144,87 +141,95 @@ final class CommandForwarder {
     }
 
     /** Handles a new leader, or a new connection to it. The unanswered commands may or may not have arrived. */
-    void leaderChanged(RaftStatus status, long nowNanos) {
+    void leaderChanged(Turn turn, long nowNanos) {
+        RaftStatus status = turn.status();
         dueNanos = nowNanos;
-        if (!status.leader().isNone() && !readsBatches(status)) {
+        if (!status.leader().isNone() && !readsBatches(turn)) {
             for (Proposal lost : proposals.unanswered(status.term(), true)) {
-                executor.send(new ForwardRequest(
+                turn.send(new ForwardRequest(
                         status.self(), status.leader(), status.term(), lost.requestId(), lost.command()));
             }
         }
     }
 
     /** Sends everything that is due. */
-    void send(long nowNanos) {
-        RaftStatus status = loop.raftStatus();
+    void send(Turn turn, long nowNanos) {
+        RaftStatus status = turn.status();
         boolean remote = forwards && !status.leads();
-        boolean batches = remote && readsBatches(status);
+        boolean batches = remote && readsBatches(turn);
         if (nowNanos >= dueNanos) {
             rests = false;
             dueNanos = Long.MAX_VALUE;
             if (batches) {
-                forward(proposals.unanswered(status.term(), false), 0, true);
+                forward(proposals.unanswered(status.term(), false), 0, true, turn);
             }
-            if (batches && isUnconfirmed(status) && proposals.lastUnansweredId(status.term()) != 0) {
-                probe(status, nowNanos);
+            if (batches && isUnconfirmed(turn) && proposals.lastUnansweredId(status.term()) != 0) {
+                probe(turn, nowNanos);
             }
         }
-        if (remote && !batches && !rests && !features.containsKey(status.leader()) && proposals.hasNext(status)) {
-            askForSupport(status, nowNanos);
+        if (remote
+                && !batches
+                && !rests
+                && proposals.hasNext(status)
+                && !turn.raft().membersWithout(PeerFeature.ORDERED_COMMANDS).contains(status.leader())) {
+            askForSupport(turn, nowNanos);
         }
-        if (rests(nowNanos) || !prepareSessions(status, nowNanos)) {
+        Consumer<byte[]> preparation = rests(turn, nowNanos) ? null : prepareSessions(status, nowNanos);
+        if (preparation == null) {
             return;
         }
         long afterId = proposals.lastUnansweredId(status.term());
-        List<Proposal> next = proposals.takeNext(status, nowNanos);
+        List<Proposal> next = proposals.takeNext(status, nowNanos, preparation);
         if (batches) {
-            forward(next, afterId, false);
+            forward(next, afterId, false, turn);
         } else if (!next.isEmpty()) {
-            loop.step(new Event.Propose(next));
+            turn.step(new Event.Propose(next));
         }
-        if (!rests(nowNanos)) {
+        if (!rests(turn, nowNanos)) {
             boolean waits = batches && proposals.lastUnansweredId(status.term()) != 0;
-            boolean early = waits && isUnconfirmed(status) && askedTerm != status.term();
-            long patienceNanos = early ? timing.heartbeatIntervalNanos() : timing.electionTimeoutMinNanos();
+            boolean early = waits && isUnconfirmed(turn) && askedTerm != status.term();
+            long patienceNanos = early
+                    ? turn.timing().heartbeatIntervalNanos()
+                    : turn.timing().electionTimeoutMinNanos();
             dueNanos = waits ? Math.min(dueNanos, nowNanos + patienceNanos) : Long.MAX_VALUE;
         }
     }
 
-    /** Limits the clock values of the next session commands. Returns false if they must wait. */
-    private boolean prepareSessions(RaftStatus status, long nowNanos) {
+    /** Returns the action that limits the clock values of the next session commands, or null if they must wait. */
+    private @Nullable Consumer<byte[]> prepareSessions(RaftStatus status, long nowNanos) {
         ObjLongConsumer<byte[]> limiter = applier.commands.clockLimiter();
         if (limiter == null || !proposals.hasNext(status)) {
-            return true;
+            return UNCHANGED;
         }
-        long earliest = applier.commands.holdsProposals(nowNanos) ? -1 : executor.checks.clocks.epochMillis(nowNanos);
-        long latest = earliest + executor.checks.clocks.uncertaintyMillis();
+        long earliest =
+                applier.commands.holdsProposals(nowNanos) ? -1 : clocks.get().epochMillis(nowNanos);
+        long latest = earliest + clocks.get().uncertaintyMillis();
         long epochMillis =
                 earliest < 0 || earliest == latest ? earliest : applier.commands.chooseTime(earliest, latest, nowNanos);
         if (epochMillis < 0) {
             dueNanos = Math.min(dueNanos, nowNanos + SESSION_PAUSE_NANOS);
-            return false;
+            return null;
         }
-        proposals.beforeFirstSubmission = command -> limiter.accept(command, epochMillis);
-        return true;
+        return command -> limiter.accept(command, epochMillis);
     }
 
-    private boolean rests(long nowNanos) {
+    private boolean rests(Turn turn, long nowNanos) {
         if (proposals.pollRejection() && !rests) {
-            rest(nowNanos);
+            rest(turn, nowNanos);
         }
         return rests;
     }
 
-    private void forward(List<Proposal> all, long afterId, boolean query) {
-        RaftStatus status = loop.raftStatus();
+    private void forward(List<Proposal> all, long afterId, boolean query, Turn turn) {
+        RaftStatus status = turn.status();
         for (int from = 0; from < all.size(); ) {
             List<byte[]> commands = batchAt(all, from);
             long firstId = all.get(from).requestId();
             long previousId = from == 0 ? afterId : all.get(from - 1).requestId();
-            Forwarded batch = query
-                    ? Forwarded.Commands.query(status.term(), firstId, commands.size())
-                    : new Forwarded.Commands(status.term(), firstId, previousId, commands);
-            executor.send(ForwardedCodec.encode(status.self(), status.leader(), batch));
+            Notice batch = query
+                    ? Notice.Commands.query(status.term(), firstId, commands.size())
+                    : new Notice.Commands(status.term(), firstId, previousId, commands);
+            turn.send(status.leader(), batch);
             from += commands.size();
         }
     }
@@ -242,7 +247,7 @@ final class CommandForwarder {
             }
             weight += Entry.weightOf(next.command().length);
             divisibleAt = proposals.continuesUnit(next.requestId()) ? divisibleAt : commands.size();
-            if (divisibleAt > 0 && (weight > maxBatchBytes || commands.size() >= ForwardedCodec.MAX_COUNT)) {
+            if (divisibleAt > 0 && (weight > maxBatchBytes || commands.size() >= Notice.MAX_COUNT)) {
                 return commands.subList(0, divisibleAt);
             }
             commands.add(next.command());

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports what the event loop sees to the log, to the observers, and to the methods of the node that return its state.
- * A part of the {@link NodeLoop}; only its thread uses this, except for the methods that are marked as thread-safe.
+ * Only the thread of the loop uses this, except for the methods that are marked as thread-safe.
  */
 public final class LoopReports {
     private static final Logger LOG = LoggerFactory.getLogger(LoopReports.class);
@@ -42,7 +42,7 @@ public final class LoopReports {
     private final Meters meters;
     private final DamageReporter damage;
     private final PublishedProgress progress;
-    Timing timing;
+
     private boolean removed;
     private NodeId rejecting = NodeId.NONE;
     private Health health = Health.RUNNING;
@@ -56,11 +56,6 @@ public final class LoopReports {
         this.leaderHeardAtNanos = meters.nanoTime();
         this.damage = new DamageReporter(config.raft().self());
         this.progress = new PublishedProgress(observers);
-        this.timing = config.raft().timing();
-    }
-
-    void setTiming(Timing value) {
-        timing = value;
     }
 
     /** Records a message after the step that has handled it. */
@@ -98,7 +93,7 @@ public final class LoopReports {
     }
 
     /** Returns the age of the last message of a leader or its host. Thread-safe. */
-    Optional<Duration> sinceLeaderContact(boolean leads, OptionalLong hostHeardAtNanos, long nowNanos) {
+    public Optional<Duration> sinceLeaderContact(boolean leads, OptionalLong hostHeardAtNanos, long nowNanos) {
         if (leads) {
             return Optional.of(Duration.ZERO);
         }
@@ -107,7 +102,7 @@ public final class LoopReports {
     }
 
     /** Returns the latest progress of the other members. Thread-safe. */
-    List<PeerProgress> progress() {
+    public List<PeerProgress> progress() {
         return progress.latest();
     }
 
@@ -186,7 +181,7 @@ public final class LoopReports {
         }
     }
 
-    void turnEnded(Raft raft, RaftStatus status, long nowNanos) {
+    void turnEnded(Raft raft, RaftStatus status, Timing timing, long nowNanos) {
         damage.observe(status.damage(), nowNanos);
         if (status.leads()) {
             leaderHeard(nowNanos);

@@ -1,84 +1,52 @@
 package io.jangada.node.loop;
 
-import static io.jangada.api.internal.GroupScope.inGroup;
-
-import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
-import io.jangada.api.StorageSpace;
-import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.Raft;
-import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
-import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
-import io.jangada.core.model.NodeId;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.PeerProgress;
-import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
-import io.jangada.node.NodeConfig;
 import io.jangada.node.Worker;
-import io.jangada.node.apply.Applier;
-import io.jangada.node.apply.CallWatchdog;
-import io.jangada.node.bootstrap.InstanceSetup;
-import io.jangada.node.observe.DiskHealth;
-import io.jangada.node.observe.LeaderJobs;
-import io.jangada.node.observe.PublishedStatus;
+import io.jangada.node.duty.Duties;
+import io.jangada.node.life.Standing;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
-import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.RequestErrors;
-import io.jangada.node.request.RestoreRequest;
 import io.jangada.node.thread.Outbox;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The event loop of a node: feeds messages, reports and requests to the core, and has the effects carried out.
+ * The event loop of a node: moves reports, messages, requests and the time to the core, and gives the {@link Duties}
+ * their messages and their runs.
  *
- * <p>Each step gets the time that the clock shows <em>after</em> its input was taken from the inbox, because the
- * process can be paused at any point. With an older time, a heartbeat would seem to have arrived before it was sent,
- * and this node could vote while the leader still has a lease.
- *
- * <p>A <em>turn</em> handles only the input. The <em>checks</em> of timers, deadlines, contacts and meters follow it if
- * they are due, if one of their inputs has changed, or if they have not run for a while.
+ * <p>A <em>turn</em> handles only the input. The <em>checks</em> follow it if a deadline is due, if a duty was woken,
+ * or if they have not run for a while. They run the duties, tick the core, and end overdue requests.
  *
  * <p>Never blocks, and owns no thread: the simulator runs the same class.
  */
 public final class NodeLoop<R> implements Worker, Outbox.User {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
+
     private static final int MESSAGES_PER_TURN = 256;
     private static final Event TICK = new Event.Tick();
 
-    final Raft raft;
-    final Inbox<R> inbox;
-    final OpenRequests<R> requests;
-    final EffectExecutor<R> executor;
-    final Applier<R> applier;
-    final LoopReports reports;
-    private final LoopMeter meter;
-    final LoopTimers timers;
-    final Clock clock;
-    private final DiskHealth disk;
-    private final PublishedStatus status;
-    final LeaderJobs<R> jobs;
+    private final CoreSteps steps;
+    private final Raft raft;
+    private final Inbox<R> inbox;
+    private final Standing standing;
+    private final Duties duties;
     private final RequestSubmitter<R> submitter;
-    final NodeConfig initialConfig;
-    private final TimeEntries times;
-    final Fitness fitness;
-    final InstanceDriver readiness;
-    private @Nullable RestoreSteps restore;
-    private volatile @Nullable Failure failure;
-
+    private final EffectExecutor<R> executor;
+    private final LoopReports reports;
+    private final LoopMeter meter;
+    private final LoopTimers timers;
+    private final Clock clock;
     private long checkIntervalNanos;
-    private boolean checksAreDue = true;
     private long checkedAtNanos;
 
     /** The time of the next checks, and the deadline of the core from which it was computed. */
@@ -87,63 +55,28 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     private long coreDeadlineNanos;
 
     public NodeLoop(
-            NodeConfig config,
+            CoreSteps steps,
             Inbox<R> inbox,
-            OpenRequests<R> requests,
+            Standing standing,
+            Duties duties,
+            RequestSubmitter<R> submitter,
             EffectExecutor<R> executor,
-            Applier<R> applier,
             LoopReports reports,
             LoopMeter meter,
             LoopTimers timers,
-            Executor callbacks,
-            Clock clock,
-            @Nullable InstanceSetup setup,
-            long seed) {
-        this.raft = timers.raft;
+            Clock clock) {
+        this.steps = steps;
+        this.raft = steps.raft();
         this.inbox = inbox;
-        this.requests = requests;
+        this.standing = standing;
+        this.duties = duties;
+        this.submitter = submitter;
         this.executor = executor;
-        this.applier = applier;
         this.reports = reports;
         this.meter = meter;
         this.timers = timers;
         this.clock = clock;
-
-        this.initialConfig = config;
-        this.readiness = new InstanceDriver(this, setup, seed);
-        this.disk = new DiskHealth(config.raft().self());
-        this.status = new PublishedStatus(
-                statusOf(Health.RUNNING, raft.status()), applier::appliedIndex, disk::status, callbacks);
-        this.jobs = new LeaderJobs<>(status, callbacks);
-        this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
-        this.checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
-        this.times = new TimeEntries(applier, clock);
-        this.fitness = new Fitness(config.raft().timing(), timers, applier::appliedIndex, readiness.life, disk);
-        executor.delayNanos = () -> fitness.delayNanos(clock.nanoTime());
-    }
-
-    private NodeStatus statusOf(Health health, RaftStatus ofCore) {
-        Failure why = failure;
-        Throwable cause = why == null ? null : why.cause();
-        return new NodeStatus(
-                health,
-                ofCore,
-                applier.appliedIndex(),
-                cause,
-                disk.status(),
-                raft.isRemoved(),
-                raft.rejectedBy(),
-                health == Health.RUNNING ? readiness.waitingFor() : null);
-    }
-
-    /** Returns the status after the latest step, with its listeners. Thread-safe. */
-    public PublishedStatus status() {
-        return status;
-    }
-
-    /** Returns the reason why this node has failed, or null if it has not. Thread-safe. */
-    public @Nullable Failure failure() {
-        return failure;
+        this.checkIntervalNanos = timers.checkIntervalNanos(steps.timing());
     }
 
     /** See {@code PublishedProgress}. Thread-safe. */
@@ -153,81 +86,52 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     /** Returns the age of the last message of a leader. Thread-safe. */
     public Optional<Duration> sinceLeaderContact() {
-        return reports.sinceLeaderContact(
-                status.current().raft().leads(), timers.leaderHeardAtNanos(), clock.nanoTime());
-    }
-
-    /** Returns the protocol's part of the status. Only for the thread of the loop. */
-    RaftStatus raftStatus() {
-        return status.raft();
-    }
-
-    /**
-     * Returns why this node is outside its group and rejects all requests, or null. Only for the thread of the loop.
-     */
-    @Nullable
-    String whyExcluded() {
-        if (raft.isRemoved()) {
-            return RequestErrors.removed(status.raft());
-        }
-        NodeId peer = raft.rejectedBy();
-        return peer.isNone()
-                ? readiness.rejection
-                : RequestErrors.rejected(status.raft().self(), peer);
-    }
-
-    CommandAdmission admission() {
-        return submitter.admission;
+        return reports.sinceLeaderContact(steps.status().leads(), timers.leaderHeardAtNanos(), clock.nanoTime());
     }
 
     @Override
     public void handOverTo(Outbox outbox) {
-        executor.handOverTo(outbox, inbox::failed);
-    }
-
-    /** Makes this loop run the checks of a watchdog. Only a node with threads of its own needs one. */
-    void watchCalls(CallWatchdog calls) {
-        timers.watchCalls(calls);
+        executor.handOverTo(outbox);
     }
 
     @Override
     public long runOnce(long nowNanos) {
         long startNanos = meter.turnStarts();
-        if (failure == null) {
+        if (standing.failure() == null) {
             try {
                 turn();
             } catch (Throwable e) {
-                fail(
+                steps.fail(
                         "the protocol violated one of its invariants. This is a bug in Jangada: please report it with"
                                 + " this log",
                         e);
             }
         }
-        Failure why = failure;
+        Failure why = standing.failure();
         if (why != null) {
             rejectEverything(why);
             return timers.checkCalls(clock.nanoTime());
         }
-        inbox.memory().turnEnded(raft, requests.reads().size());
+        inbox.memory().turnEnded(raft, submitter.openReads());
         meter.turnEnded(startNanos);
         timers.turnEnded();
-        return inbox.isEmpty() ? Math.min(dueNanos, submitter.commands.dueNanos()) : nowNanos;
+        return inbox.isEmpty() ? Math.min(dueNanos, submitter.dueNanos()) : nowNanos;
     }
 
     private void turn() {
-        checksAreDue |= inbox.pollWake() || disk.status().stall().isThere();
+        if (inbox.pollWake() || standing.disk().status().stall().isThere()) {
+            duties.wakeAll();
+        }
         timers.turnStarts();
         takeReports();
         takeMessages();
-        // Before the commands, so that those which follow the call of a restore are rejected.
-        advanceRestore();
-        boolean tookRequests = submitter.takeAll();
-        if (tookRequests && failure == null) {
+        boolean tookRequests = submitter.takeAll(steps);
+        if (tookRequests && standing.failure() == null) {
             // Reads that need no round of heartbeats are ready without a step.
             executor.passReachedRequests();
         }
         long nowNanos = clock.nanoTime();
-        if (checksAreDue || nowNanos >= dueNanos || nowNanos - checkedAtNanos >= checkIntervalNanos) {
+        if (duties.isWoken() || nowNanos >= dueNanos || nowNanos - checkedAtNanos >= checkIntervalNanos) {
             runChecks(nowNanos);
         } else {
             planChecks(tookRequests, nowNanos);
@@ -242,11 +146,11 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             dueNanos = Math.min(dueNanos, coreNanos);
         }
         if (tookRequests) {
-            dueNanos = Math.min(dueNanos, requests.nextDeadline(nowNanos));
+            dueNanos = Math.min(dueNanos, submitter.nextDeadline(nowNanos));
         }
-        if (status.raft().leads()) {
+        if (steps.status().leads()) {
             // The progress of the members must be at most one heartbeat interval old.
-            reports.turnEnded(raft, status.raft(), nowNanos);
+            reports.turnEnded(raft, steps.status(), steps.timing(), nowNanos);
         }
         if (timers.isIdle()) {
             dueNanos = Math.min(dueNanos, checkedAtNanos + checkIntervalNanos);
@@ -254,209 +158,81 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     }
 
     private void runChecks(long startNanos) {
-        long probeNanos = Math.min(readiness.check(startNanos), timers.measureLateness(checkIntervalNanos, startNanos));
-        if (readiness.ticks() && timers.isTickDue(status.raft(), startNanos)) {
-            step(TICK);
+        steps.publishProgress(startNanos);
+        long dutyNanos = duties.run(steps.at(startNanos));
+        if (standing.ticks() && timers.isTickDue(steps.status(), startNanos)) {
+            steps.step(TICK);
         }
         long nowNanos = clock.nanoTime();
-        submitter.submit(requests.expire(status.raft(), nowNanos));
-        reports.turnEnded(raft, status.raft(), nowNanos);
-        if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
-            publishDiskStatus();
-        }
-        step(fitness.check(status.raft(), admission().rejects(nowNanos), nowNanos));
-        if (failure == null) {
-            fitness.report(status.raft(), nowNanos, executor::send);
-        }
-        Event time = times.dueEntry(status.raft(), nowNanos);
-        if (time != null) {
-            step(time);
-            times.attempted(status.raft(), nowNanos);
-        }
-        meter.measure(status.raft(), reports.progress(), nowNanos);
-        checksAreDue = false;
+        submitter.expire(steps, nowNanos);
         checkedAtNanos = nowNanos;
         coreDeadlineNanos = raft.nextDeadline();
-        dueNanos = Math.min(times.deadlineNanos(), RestoreSteps.deadlineNanos(inbox.restore(), nowNanos));
-        long tickNanos = readiness.ticks() ? timers.deadlineNanos(status.raft()) : Long.MAX_VALUE;
-        dueNanos = Math.min(dueNanos, Math.min(tickNanos, requests.nextDeadline(nowNanos)));
-        dueNanos = Math.min(dueNanos, Math.min(probeNanos, timers.beforeWaiting(nowNanos)));
-    }
-
-    private void advanceRestore() {
-        RestoreRequest request = inbox.restore();
-        if (request != null && failure == null) {
-            checksAreDue = true;
-            if (restore == null) {
-                restore = new RestoreSteps(request, initialConfig, this, applier, inbox);
-            }
-            if (restore.run(clock.nanoTime())) {
-                restore = null;
-            }
-        }
+        long tickNanos = standing.ticks() ? timers.deadlineNanos(steps.status()) : Long.MAX_VALUE;
+        dueNanos = Math.min(tickNanos, submitter.nextDeadline(nowNanos));
+        dueNanos = Math.min(dueNanos, Math.min(dutyNanos, timers.beforeWaiting(nowNanos)));
     }
 
     private void takeReports() {
-        for (Inbox.Report report = inbox.pollReport(); report != null && failure == null; report = inbox.pollReport()) {
-            checksAreDue |= !(report instanceof Inbox.Persisted || report instanceof Inbox.Space);
+        for (Inbox.Report report = inbox.pollReport();
+                report != null && standing.failure() == null;
+                report = inbox.pollReport()) {
             if (report instanceof Inbox.Persisted persisted) {
                 // The core comes first: it may have to count its own vote before a message that depends on it is sent.
-                step(new Event.Persisted(persisted.sequence()));
-                if (failure == null) {
+                steps.step(new Event.Persisted(persisted.sequence()));
+                if (standing.failure() == null) {
                     executor.persisted(persisted.sequence());
                 }
-            } else if (report instanceof Inbox.CoreEvent event) {
-                step(event.event());
             } else if (report instanceof Inbox.Space measured) {
-                spaceMeasured(measured.space());
-            } else if (report instanceof Inbox.Failed failed) {
-                fail(failed.what(), failed.cause());
-            } else if (report instanceof Inbox.Reconfigured changed) {
-                configure(changed.config());
-            } else if (report instanceof Inbox.ReplaceBy replacement) {
-                StateReplacement.run(replacement.stored(), this);
-            } else if (report instanceof Inbox.Task task) {
-                task.work().run();
-            } else if (report instanceof Inbox.Connected connected) {
-                submitter.connected(connected.peer(), connected.features());
-            } else if (report instanceof Inbox.NotSent notSent) {
-                submitter.notSent(notSent.message());
+                steps.spaceMeasured(measured.space());
+            } else {
+                duties.wakeAll();
+                takeRare(report);
             }
         }
     }
 
-    private void configure(NodeConfig config) {
-        requests.configure(config);
-        submitter.commands.setTiming(config.raft().timing());
-        checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
-        reports.setTiming(config.raft().timing());
-        fitness.setTiming(config.raft().timing());
-        step(new Event.Reconfigure(config.raft().timing(), config.raft().snapshots()));
-        // After the step, so that a snapshot of the new policy is compacted with the new limits.
-        applier.trigger.setPolicy(config.snapshots());
-    }
-
-    private void spaceMeasured(StorageSpace space) {
-        if (disk.spaceMeasured(space)) {
-            checksAreDue = true;
-            step(new Event.Space(space.level(), space.isFull()));
-            if (failure == null) {
-                publishDiskStatus();
-            }
+    private void takeRare(Inbox.Report report) {
+        if (report instanceof Inbox.CoreEvent event) {
+            steps.step(event.event());
+        } else if (report instanceof Inbox.Failed failed) {
+            steps.fail(failed.what(), failed.cause());
+        } else if (report instanceof Inbox.Reconfigured changed) {
+            checkIntervalNanos =
+                    timers.checkIntervalNanos(changed.config().raft().timing());
+            submitter.configure(changed.config());
+            steps.configure(changed.config());
+            // After the step, so that a snapshot of the new policy is compacted with the new limits.
+            executor.configure(changed.config());
+        } else if (report instanceof Inbox.Task task) {
+            task.work().accept(steps.at(clock.nanoTime()));
+        } else if (report instanceof Inbox.Connected connected) {
+            submitter.connected(connected.peer(), steps);
+        } else if (report instanceof Inbox.NotSent notSent) {
+            submitter.notSent(notSent.message());
         }
-    }
-
-    void publishStatus() {
-        status.update(statusOf(failure == null ? Health.RUNNING : Health.FAILED, status.raft()));
-    }
-
-    private void publishDiskStatus() {
-        publishStatus();
-        reports.diskChanged(disk.status());
     }
 
     private void takeMessages() {
-        for (int steps = 0; steps < MESSAGES_PER_TURN && failure == null; steps++) {
+        for (int taken = 0; taken < MESSAGES_PER_TURN && standing.failure() == null; taken++) {
             Message message = inbox.pollMessage();
             if (message == null) {
                 return;
-            } else if (!readiness.accepts(message)) {
-                continue;
             }
-            List<Message> run = inbox.pollRunOf(message);
-            Effects effects = new Effects();
-            long nowNanos = clock.nanoTime();
-            if (run.isEmpty()) {
-                raft.receive(message, nowNanos, effects);
-            } else {
-                raft.receiveAll(run, nowNanos, effects);
-            }
-            carryOut(effects, nowNanos);
             Message content = ReplicaMessage.unwrap(message);
-            meter.messageHandled(content, nowNanos);
-            checksAreDue |= content instanceof RepairResponse;
-            reports.received(content, status.raft(), nowNanos);
-            // Notices for the node can share a step with commands.
-            for (int i = 0; i == 0 || i < run.size(); i++) {
-                Message each = i == 0 ? content : ReplicaMessage.unwrap(run.get(i));
-                submitter.commands.received(each, nowNanos);
-                step(fitness.received(each, status.raft(), nowNanos));
+            if (content instanceof StateNotice) {
+                duties.receive(content, steps.at(clock.nanoTime()));
+            } else if (standing.accepts(content)) {
+                List<Message> run = inbox.pollRunOf(message);
+                long nowNanos = steps.receive(message, run);
+                meter.messageHandled(content, nowNanos);
+                reports.received(content, steps.status(), nowNanos);
+                duties.receive(content, steps.at(nowNanos));
+                // Notices can share a step with commands.
+                for (int i = 1; i < run.size(); i++) {
+                    duties.receive(ReplicaMessage.unwrap(run.get(i)), steps);
+                }
             }
         }
-    }
-
-    /** Runs a step of the core if there is an event and no failure. Only for the thread of the loop. */
-    void step(@Nullable Event event) {
-        if (failure == null && event != null) {
-            long nowNanos = clock.nanoTime();
-            Effects effects = new Effects();
-            raft.step(event, nowNanos, effects);
-            carryOut(effects, nowNanos);
-        }
-    }
-
-    /** Each step has new effects, because writes to old objects cost the garbage collector more than new objects. */
-    private void carryOut(Effects effects, long nowNanos) {
-        String stop = effects.stop();
-        if (stop != null) {
-            // Carry out nothing of this step: its messages may depend on state that the node must not use.
-            fail(stop, new IllegalStateException(stop));
-            return;
-        }
-        RaftStatus previous = status.raft();
-        RaftStatus current = raft.status();
-        boolean changed = !reports.isReported(previous, current, raft);
-        // Before the effects, so that the caller of a request that they complete sees its result in the status.
-        if (changed) {
-            status.update(statusOf(Health.RUNNING, current));
-        } else {
-            status.advance(current);
-        }
-        executor.execute(effects, nowNanos);
-        checksAreDue |= changed
-                || (!effects.isRoutine() && !effects.refused().isEmpty())
-                || previous.commitIndex() < current.membership().index();
-        if (changed) {
-            statusChanged(previous, current);
-        }
-    }
-
-    private void statusChanged(RaftStatus previous, RaftStatus current) {
-        boolean leadershipChanged = current.term() != previous.term()
-                || current.role() != previous.role()
-                || !current.leader().equals(previous.leader());
-        if (leadershipChanged) {
-            LOG.info(
-                    inGroup("node {} is {} in term {}, leader {}"),
-                    current.self(),
-                    current.role(),
-                    current.term(),
-                    current.leader());
-        }
-        reports.statusChanged(previous, current, raft.isRemoved());
-        if (reports.isNewlyRejected(current.self(), raft.rejectedBy())) {
-            String why = RequestErrors.rejected(current.self(), raft.rejectedBy());
-            requests.failAll(() -> new NotLeaderException(why));
-        }
-        if (leadershipChanged) {
-            submitter.leadershipChanged(current);
-        }
-    }
-
-    void fail(String what, Throwable cause) {
-        if (failure != null) {
-            return;
-        }
-        failure = new Failure(what, cause);
-        status.update(statusOf(Health.FAILED, status.raft()));
-        LOG.error(
-                inGroup("node {} has FAILED in term {} and takes no further part in its group: {}"),
-                status.raft().self(),
-                status.raft().term(),
-                what,
-                cause);
-        executor.abandon();
-        reports.healthChanged(Health.FAILED, cause);
     }
 
     private void rejectEverything(Failure why) {
@@ -467,8 +243,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     }
 
     /** Fails all requests, because the node is closed. Called after the thread of the loop has ended. */
-    void closed() {
-        status.update(statusOf(Health.CLOSED, status.raft()));
+    public void closed() {
+        standing.closed();
         reports.healthChanged(Health.CLOSED, null);
         failRequests(RequestErrors::closed);
     }
@@ -476,16 +252,9 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     private void failRequests(Supplier<RaftException> notSubmitted) {
         timers.stopped();
         inbox.memory().close();
-        requests.failAll(notSubmitted);
-        boolean mayTakeEffect = restore != null && restore.mayTakeEffect();
-        restore = null;
-        RestoreRequest request = inbox.restore();
-        if (request != null) {
-            inbox.restoreEnded(request);
-            request.future.fail(mayTakeEffect ? RestoreSteps.unknown("this node has stopped") : notSubmitted.get());
-        }
-        submitter.failAll(notSubmitted);
-        executor.checks.failAll(notSubmitted);
+        submitter.failOpen(notSubmitted);
+        duties.stopped(notSubmitted);
+        submitter.failQueued(notSubmitted);
     }
 
     @Override

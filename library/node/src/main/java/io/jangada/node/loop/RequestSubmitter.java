@@ -13,13 +13,15 @@ import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
-import io.jangada.core.replication.Forwarded;
-import io.jangada.core.replication.ForwardedCodec;
+import io.jangada.core.notice.Notice;
+import io.jangada.core.replication.Notices;
 import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.observe.DiskHealth;
+import io.jangada.node.duty.Turn;
+import io.jangada.node.leadership.Fitness;
+import io.jangada.node.life.PeerSurvey;
+import io.jangada.node.life.Standing;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenBarriers;
@@ -28,11 +30,11 @@ import io.jangada.node.request.OpenTransfers;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RestoreRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,71 +43,95 @@ import org.jspecify.annotations.Nullable;
  * Takes the requests of clients from the inbox, rejects those that cannot succeed, and submits the others to the core.
  * Repeats those that were lost without a connection. A part of the {@link NodeLoop}; only its thread uses this.
  */
-final class RequestSubmitter<R> {
+public final class RequestSubmitter<R> {
     private static final int REQUESTS_PER_TURN = 4096;
     private static final int MAX_ANSWERS = 10_000;
 
     private final NodeConfig config;
-    private final NodeLoop<R> loop;
     private final Inbox<R> inbox;
     private final OpenRequests<R> requests;
-    private final EffectExecutor<R> executor;
     private final Applier<R> applier;
-    private final DiskHealth disk;
+    private final Standing standing;
     private final LoopMeter meter;
-    final CommandAdmission admission;
-    final CommandForwarder commands;
+    private final CommandAdmission admission;
+    private final CommandForwarder commands;
+    private final Fitness fitness;
+    private final @Nullable PeerSurvey survey;
     private final Clock clock;
-    private long jobsTerm;
 
     /** The answers that were not sent, in order. If there are too many, the oldest are dropped. */
     private final Deque<Message> answers = new ArrayDeque<>();
 
-    RequestSubmitter(
+    public RequestSubmitter(
             NodeConfig config,
-            NodeLoop<R> loop,
             Inbox<R> inbox,
             OpenRequests<R> requests,
-            EffectExecutor<R> executor,
             Applier<R> applier,
-            DiskHealth disk,
+            Standing standing,
             LoopMeter meter,
+            CommandAdmission admission,
+            CommandForwarder commands,
+            Fitness fitness,
+            @Nullable PeerSurvey survey,
             Clock clock) {
         this.config = config;
-        this.loop = loop;
         this.inbox = inbox;
         this.requests = requests;
-        this.executor = executor;
         this.applier = applier;
-        this.disk = disk;
+        this.standing = standing;
         this.meter = meter;
-        this.admission = new CommandAdmission(config, inbox, requests.proposals(), executor, applier, clock);
-        this.commands = new CommandForwarder(config.raft(), loop, requests.proposals(), executor, applier);
+        this.admission = admission;
+        this.commands = commands;
+        this.fitness = fitness;
+        this.survey = survey;
         this.clock = clock;
+    }
+
+    void configure(NodeConfig next) {
+        requests.configure(next);
+    }
+
+    int openReads() {
+        return requests.reads().size();
+    }
+
+    /** Returns the latest time for the next {@link #takeAll}. */
+    long dueNanos() {
+        return commands.dueNanos();
+    }
+
+    /** Returns the latest time for the next {@link #expire}. */
+    long nextDeadline(long nowNanos) {
+        return requests.nextDeadline(nowNanos);
+    }
+
+    /** Fails the overdue requests, and repeats those whose pause has ended. */
+    void expire(Turn turn, long nowNanos) {
+        submit(requests.expire(turn.status(), nowNanos), turn);
     }
 
     /**
      * Takes the waiting requests, up to a limit: clients that never pause must not keep the loop from its heartbeats.
      * The others wait for the next turn. Returns whether there were any.
      */
-    boolean takeAll() {
+    boolean takeAll(Turn turn) {
         if (requests.proposals().awaitsDecision()) {
-            if (disk.status().stall().isThere()) {
+            if (standing.disk().status().stall().isThere()) {
                 requests.proposals().diskHangs();
             }
-            requests.proposals().decide(loop.raftStatus(), clock.nanoTime());
+            requests.proposals().decide(turn.status(), clock.nanoTime());
         }
         if (!inbox.hasRequests()) {
-            sendCommands();
+            sendCommands(turn);
             return false;
         }
         OpenRequests.Batch<R> batch = new OpenRequests.Batch<>();
         long nowNanos = clock.nanoTime();
-        takeOrdered(REQUESTS_PER_TURN, command -> take(command, batch), requests::addBarrier);
-        takeReads(batch, nowNanos);
+        takeOrdered(REQUESTS_PER_TURN, command -> take(command, batch, turn), requests::addBarrier);
+        takeReads(batch, turn, nowNanos);
         meter.requestsTaken(batch);
-        submit(batch);
-        takeOperations();
+        submit(batch, turn);
+        takeOperations(turn);
         return true;
     }
 
@@ -126,13 +152,17 @@ final class RequestSubmitter<R> {
         }
     }
 
-    private void take(Request.Propose<R> next, OpenRequests.Batch<R> batch) {
-        RaftException why = admission.rejection(next.command(), loop.raftStatus(), loop.whyExcluded(), disk.space());
+    private void take(Request.Propose<R> next, OpenRequests.Batch<R> batch, Turn turn) {
+        RaftException why = admission.rejection(
+                next.command(),
+                turn.status(),
+                standing.whyExcluded(),
+                standing.disk().space());
         if (why != null) {
             next.fail(why);
-        } else if (next.hasLostItsTerm(loop.raftStatus())
-                || !(loop.raftStatus().leads() || config.raft().options().forwardProposals())) {
-            next.fail(new NotLeaderException(loop.raftStatus().leader()));
+        } else if (next.hasLostItsTerm(turn.status())
+                || !(turn.status().leads() || config.raft().options().forwardProposals())) {
+            next.fail(new NotLeaderException(turn.status().leader()));
         } else {
             requests.add(next);
             batch.proposals().add(next);
@@ -144,7 +174,7 @@ final class RequestSubmitter<R> {
      * read covers all committed commands.
      */
     void releaseBarriers() {
-        startJobs();
+
         OpenBarriers barriers = requests.barriers();
         for (Request.Read<?> next = barriers.takeReady(); next != null; next = barriers.takeReady()) {
             if (!inbox.offer(next)) {
@@ -153,33 +183,19 @@ final class RequestSubmitter<R> {
         }
     }
 
-    /** Starts the jobs of a leader when its state machine has applied the first entry of its term (§8). */
-    private void startJobs() {
-        long term = loop.raftStatus().term();
-        if (jobsTerm != term
-                && !loop.jobs.isEmpty()
-                && loop.raftStatus().leads()
-                && requests.proposals().committedTerm() == term
-                && !applier.isWitness()) {
-            jobsTerm = term;
-            executor.afterCommitted(new Request.Read<>(
-                    ReadLevel.LOCAL, () -> loop.jobs.ready(term), clock.nanoTime() + Long.MAX_VALUE / 4));
-        }
-    }
-
-    private void takeReads(OpenRequests.Batch<R> batch, long nowNanos) {
+    private void takeReads(OpenRequests.Batch<R> batch, Turn turn, long nowNanos) {
         int taken = 0;
         for (Request.Read<?> next = inbox.pollRead();
                 next != null;
                 next = ++taken < REQUESTS_PER_TURN ? inbox.pollRead() : null) {
-            String excluded = loop.whyExcluded();
+            String excluded = standing.whyExcluded();
             if (applier.waitingReads() >= config.raft().limits().maxPendingReads()
                     || !requests.reads().hasRoom()) {
                 next.fail(RequestErrors.overloaded());
             } else if (excluded != null) {
                 next.fail(new ReadTimeoutException(excluded));
             } else if (applier.isWitness()) {
-                next.fail(RequestErrors.witness(loop.raftStatus()));
+                next.fail(RequestErrors.witness(turn.status()));
             } else {
                 requests.add(next, nowNanos);
                 if (!next.confirmed) {
@@ -189,17 +205,17 @@ final class RequestSubmitter<R> {
         }
     }
 
-    private void takeOperations() {
+    private void takeOperations(Turn turn) {
         for (GroupOperation next = inbox.pollOperation(); next != null; next = inbox.pollOperation()) {
             if (next instanceof GroupOperation.Abort) {
                 requests.transfers().abort();
-                loop.step(next.event());
+                turn.step(next.event());
             } else if (requests.hasRoomForOperation()) {
                 requests.add(next);
-                if (next instanceof GroupOperation.Change change && loop.readiness.survey != null) {
-                    loop.readiness.survey.requested(change.change);
+                if (next instanceof GroupOperation.Change change && survey != null) {
+                    survey.requested(change.change);
                 }
-                submit(next);
+                submit(next, turn);
             } else {
                 next.fail(RequestErrors.overloaded());
             }
@@ -207,51 +223,51 @@ final class RequestSubmitter<R> {
     }
 
     /** Submits requests to the core. */
-    void submit(OpenRequests.Batch<R> batch) {
-        sendCommands();
+    private void submit(OpenRequests.Batch<R> batch, Turn turn) {
+        sendCommands(turn);
         if (!batch.reads().isEmpty()) {
-            submitReads(batch.reads());
+            submitReads(batch.reads(), turn);
         }
         for (int i = 0; i < batch.operations().size(); i++) {
-            submit(batch.operations().get(i));
+            submit(batch.operations().get(i), turn);
         }
     }
 
-    private void sendCommands() {
-        if ((requests.proposals().size() > 0 || commands.dueNanos() != Long.MAX_VALUE) && loop.failure() == null) {
-            commands.send(clock.nanoTime());
+    private void sendCommands(Turn turn) {
+        if ((requests.proposals().size() > 0 || commands.dueNanos() != Long.MAX_VALUE) && !turn.hasFailed()) {
+            commands.send(turn, clock.nanoTime());
         }
     }
 
-    private void submitReads(List<Request.Read<?>> reads) {
+    private void submitReads(List<Request.Read<?>> reads, Turn turn) {
         long nowNanos = clock.nanoTime();
         List<Long> byRound = new ArrayList<>(reads.size());
         List<Long> byLease = new ArrayList<>();
         boolean leases = config.raft().options().leaseReads();
         for (Request.Read<?> read : reads) {
-            read.submitted(loop.raftStatus().term(), nowNanos);
+            read.submitted(turn.status().term(), nowNanos);
             (leases && read.level() instanceof ReadLevel.Lease ? byLease : byRound).add(read.id);
         }
         if (!byRound.isEmpty()) {
-            loop.step(new Event.Read(byRound));
+            turn.step(new Event.Read(byRound));
         }
         if (!byLease.isEmpty()) {
-            loop.step(new Event.LeaseRead(byLease));
+            turn.step(new Event.LeaseRead(byLease));
         }
     }
 
-    private void submit(GroupOperation operation) {
-        operation.submitted(loop.raftStatus().term(), clock.nanoTime());
-        operation.committedBefore = loop.raftStatus().commitIndex();
+    private void submit(GroupOperation operation, Turn turn) {
+        operation.submitted(turn.status().term(), clock.nanoTime());
+        operation.committedBefore = turn.status().commitIndex();
         if (operation instanceof GroupOperation.Transfer transfer && transfer.viaLeader) {
-            requestTransfer(transfer);
+            requestTransfer(transfer, turn);
         } else {
-            loop.step(operation.event());
+            turn.step(operation.event());
         }
     }
 
-    private void requestTransfer(GroupOperation.Transfer transfer) {
-        RaftStatus status = loop.raftStatus();
+    private void requestTransfer(GroupOperation.Transfer transfer, Turn turn) {
+        RaftStatus status = turn.status();
         // A witness serves no reads.
         transfer.knowsMembers |= applier.isWitness();
         if (!requests.transfers().needsRequest(transfer, status)) {
@@ -259,24 +275,33 @@ final class RequestSubmitter<R> {
         }
         if (OpenTransfers.isBadTarget(transfer.target, status)) {
             // A node that joins or lags has an outdated membership. It has the current one after a read.
-            Inbox.Task again = new Inbox.Task(() -> {
+            Inbox.Task again = new Inbox.Task(later -> {
                 transfer.knowsMembers = true;
-                requestTransfer(transfer);
+                requestTransfer(transfer, turn);
             });
             long deadlineNanos = clock.nanoTime() + RequestArguments.nanos(config.requestTimeout());
             var read = new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, deadlineNanos);
             read.future.thenRun(() -> inbox.report(again));
             inbox.offer(read);
         } else if (status.leads()) {
-            loop.step(loop.fitness.transferIfFit(transfer.target, clock.nanoTime()));
+            turn.step(fitness.transferIfFit(transfer.target, clock.nanoTime()));
         } else {
-            executor.send(ForwardedCodec.encode(
-                    status.self(), status.leader(), new Forwarded.Transfer(status.term(), transfer.target)));
+            turn.send(status.leader(), new Notice.Transfer(status.term(), transfer.target));
         }
     }
 
+    /** Fails the requests that have left the inbox. The exception is for those that certainly had no effect. */
+    void failOpen(Supplier<RaftException> why) {
+        requests.failAll(why);
+    }
+
     /** Fails all requests in the inbox. */
-    void failAll(Supplier<RaftException> why) {
+    void failQueued(Supplier<RaftException> why) {
+        RestoreRequest restore = inbox.restore();
+        if (restore != null) {
+            inbox.restoreEnded(restore);
+            restore.future.fail(why.get());
+        }
         takeOrdered(Integer.MAX_VALUE, command -> command.fail(why.get()), barrier -> barrier.fail(why.get()));
         for (Request.Read<?> next = inbox.pollRead(); next != null; next = inbox.pollRead()) {
             next.fail(why.get());
@@ -287,7 +312,7 @@ final class RequestSubmitter<R> {
     }
 
     /** Returns whether {@link #notSent} handles the loss of a message. Thread-safe. */
-    static boolean isRequestOrAnswer(Message message) {
+    public static boolean isRequestOrAnswer(Message message) {
         return message instanceof ForwardRequest
                 || message instanceof ChangeRequest
                 || message instanceof ReadIndexRequest
@@ -303,8 +328,8 @@ final class RequestSubmitter<R> {
      * leader. An answer waits for the next connection. The protocol repeats all other messages.
      */
     void notSent(Message message) {
-        Forwarded content = ForwardedCodec.decode(message);
-        if (content instanceof Forwarded.Commands batch) {
+        Notice content = Notices.decode(message);
+        if (content instanceof Notice.Commands batch) {
             for (int i = 0; i < batch.commands().size() && !batch.isQuery(); i++) {
                 requests.notSent(batch.firstId() + i, clock.nanoTime());
             }
@@ -314,7 +339,7 @@ final class RequestSubmitter<R> {
             requests.notSent(request.requestId(), clock.nanoTime());
         } else if (message instanceof ReadIndexRequest request) {
             requests.notSent(request.requestId(), clock.nanoTime());
-        } else if (isAnswer(message) || content instanceof Forwarded.Answers) {
+        } else if (isAnswer(message) || content instanceof Notice.Answers) {
             if (answers.size() >= MAX_ANSWERS) {
                 answers.remove();
             }
@@ -323,24 +348,24 @@ final class RequestSubmitter<R> {
     }
 
     /** Repeats what was lost while there was no connection to this peer. */
-    void connected(NodeId peer, @Nullable Set<PeerFeature> features) {
-        commands.connected(peer, features);
+    void connected(NodeId peer, Turn turn) {
+        commands.connected(peer);
         List<Message> again = new ArrayList<>();
         answers.removeIf(answer -> answer.to().equals(peer) && again.add(answer));
-        again.forEach(executor::send);
-        if (loop.raftStatus().leader().equals(peer)) {
-            leadershipChanged(loop.raftStatus());
+        again.forEach(turn::send);
+        if (turn.status().leader().equals(peer)) {
+            leadershipChanged(turn.status(), turn);
         }
     }
 
     /** Handles a change of term, role or leader, or a new connection to the leader. */
-    void leadershipChanged(RaftStatus status) {
+    void leadershipChanged(RaftStatus status, Turn turn) {
         boolean follows = !status.leads() && !status.leader().isNone();
-        commands.leaderChanged(status, clock.nanoTime());
-        submit(requests.leadershipChanged(status));
+        commands.leaderChanged(turn, clock.nanoTime());
+        submit(requests.leadershipChanged(status), turn);
         if (follows && requests.proposals().isPaused()) {
             // A read makes the leader announce its first commit at once, which decides the commands.
-            loop.step(BlockedLeader.PROBE);
+            turn.step(Turn.PROBE);
         }
     }
 }

@@ -61,9 +61,10 @@ public final class PublishedStatus {
                 divergence);
     }
 
-    /** Sets the divergence, which the next {@link #update} reports. */
+    /** Sets the divergence, and calls the listeners. */
     public void setDivergence(@Nullable StateComparison value) {
         divergence = value;
+        update(current());
     }
 
     /** Records a step that concerns no listener. Only for the thread of the loop. */

@@ -4,21 +4,20 @@ import io.jangada.api.StorageSpace;
 import io.jangada.core.Raft;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
-import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
+import io.jangada.node.duty.Turn;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.memory.HostMemory;
 import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscChunkedAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
@@ -51,19 +50,16 @@ public final class Inbox<R> {
     public record Space(StorageSpace space) implements Report {}
 
     /** A new connection to this peer can carry messages. The core has been informed. */
-    public record Connected(NodeId peer, @Nullable Set<PeerFeature> features) implements Report {}
+    public record Connected(NodeId peer) implements Report {}
 
     /** The transport has dropped this message, so the peer will never receive it. */
     public record NotSent(Message message) implements Report {}
-
-    /** The log and the state are to be replaced by a snapshot that the store has. */
-    public record ReplaceBy(SnapshotMeta stored) implements Report {}
 
     /** The user has changed settings. */
     public record Reconfigured(NodeConfig config) implements Report {}
 
     /** Work that needs the thread of the loop. */
-    public record Task(Runnable work) implements Report {}
+    public record Task(Consumer<Turn> work) implements Report {}
 
     /** The worker cannot continue, so the node fails. */
     public record Failed(String what, Throwable cause) implements Report {}
@@ -151,9 +147,7 @@ public final class Inbox<R> {
 
     /** Returns false if another restore is open. */
     public boolean offer(RestoreRequest request) {
-        boolean accepted = restore.compareAndSet(null, request);
-        wake();
-        return accepted;
+        return restore.compareAndSet(null, request);
     }
 
     /** Returns the open restore, which stays here until {@link #restoreEnded}. */
@@ -165,7 +159,7 @@ public final class Inbox<R> {
         restore.compareAndSet(request, null);
     }
 
-    /** Makes the loop run its periodic checks at once, because one of their inputs has changed. */
+    /** Wakes the duties, because something that they depend on has changed. */
     public void wake() {
         woken.set(true);
         signal.run();
@@ -211,6 +205,11 @@ public final class Inbox<R> {
 
     public void event(Event event) {
         report(new CoreEvent(event));
+    }
+
+    /** Runs work on the thread of the loop, before the next messages and requests. The duties run after it. */
+    public void run(Consumer<Turn> work) {
+        report(new Task(work));
     }
 
     public void failed(String what, Throwable cause) {

@@ -74,9 +74,6 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     /** True if the leader of the current term has rejected a repeated command. */
     private boolean rejected;
 
-    /** May change a command, which no log or message shares yet. */
-    public Consumer<byte[]> beforeFirstSubmission = command -> {};
-
     OpenProposals(NodeConfig config, long firstId, LongSupplier ids, LongSupplier barrierTerm) {
         this.ids = ids;
         this.barrierTerm = barrierTerm;
@@ -144,7 +141,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     }
 
     /** Returns the commands that can be submitted, in their order and with rising ids, and marks them as submitted. */
-    public List<Proposal> takeNext(RaftStatus status, long nowNanos) {
+    public List<Proposal> takeNext(RaftStatus status, long nowNanos, Consumer<byte[]> beforeFirstSubmission) {
         if (!hasNext(status)) {
             return List.of();
         }

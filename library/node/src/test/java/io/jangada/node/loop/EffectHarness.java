@@ -25,16 +25,20 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.EntrySkips;
+import io.jangada.node.apply.SkipWait;
 import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.Stores;
 import io.jangada.node.compare.ComparisonBudget;
-import io.jangada.node.compare.FolderMarks;
 import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.compare.ReplicaChecks;
+import io.jangada.node.compare.VersionSurvey;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.SnapshotWorker;
+import io.jangada.node.folder.FolderMarks;
+import io.jangada.node.life.Connections;
+import io.jangada.node.life.Standing;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.AppendListeners;
@@ -87,20 +91,12 @@ public final class EffectHarness {
         Meters meters = new Meters(ports.clock(), null);
         LocalDigests digests = new LocalDigests(machine, inbox::wake, ports.clock());
         Stores stores = new Stores(storage, snapshots, ports.clock());
-        background = new BackgroundWorker(stores.log(), snapshots, inbox, observers, meters);
-        var parts = new ReplicaChecks.Parts(
-                inbox,
-                snapshots,
-                observers,
-                new CallbackExecutor(null),
-                new ComparisonBudget(),
-                new FolderMarks(null, background::submit, inbox),
-                ports.clock());
+        background = new BackgroundWorker(stores.log(), snapshots, inbox, observers, meters, () -> {});
+        FolderMarks marks = new FolderMarks(null, background::submit, inbox);
         SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests);
         SnapshotTrigger trigger = new SnapshotTrigger(
                 machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
         journal = new Journal(storage, inbox, meters, () -> 0);
-        ReplicaChecks checks = new ReplicaChecks(raft, () -> config, digests, parts, 1);
         applier = new Applier<>(
                 machine,
                 stores,
@@ -108,11 +104,29 @@ public final class EffectHarness {
                 trigger,
                 recovery,
                 meters,
-                new EntrySkips(config.group(), stores, checks.skips, checks.marks()));
+                new EntrySkips(config.group(), SELF, stores, new SkipWait(inbox), marks));
+        Connections connections = new Connections(config.group(), raft, ports.transport(), inbox);
+        Standing standing = new Standing(raft, null, marks, connections, applier, Runnable::run, nowNanos);
+        var parts = new ReplicaChecks.Parts(
+                inbox,
+                snapshots,
+                observers,
+                new CallbackExecutor(null),
+                new ComparisonBudget(),
+                marks,
+                ports.clock(),
+                standing.status(),
+                background::readChunk);
+        ReplicaChecks checks = new ReplicaChecks(() -> config, digests, parts, () -> new VersionSurvey(0, 1), 1);
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
         executor = new EffectExecutor<>(
-                config, raft, ports.transport(), journal, applier, background, requests, meters, checks);
+                config,
+                raft,
+                connections,
+                new EffectExecutor.Receivers<>(journal, applier, background, checks, read -> {}),
+                requests,
+                meters);
     }
 
     private Transport transport() {
@@ -146,8 +160,8 @@ public final class EffectHarness {
 
     public void carryOut(Effects effects) {
         Outbox outbox = new Outbox();
-        executor.handOverTo(outbox, inbox::failed);
-        executor.execute(effects, nowNanos);
+        executor.handOverTo(outbox);
+        executor.execute(effects, message -> message, nowNanos);
         outbox.handOver();
     }
 

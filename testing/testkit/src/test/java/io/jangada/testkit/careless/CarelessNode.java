@@ -25,7 +25,7 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.Worker;
 import io.jangada.node.bootstrap.InstanceSettings;
 import io.jangada.node.bootstrap.InstanceSetup;
-import io.jangada.node.bootstrap.NodeAssembly;
+import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionOptions;
@@ -247,8 +247,15 @@ final class CarelessNode implements Transport {
         }
         InstanceSettings settings = new InstanceSettings(1, "", new TreeSet<>(), false, new TreeSet<>(), false, 0);
         InstanceSetup setup = new InstanceSetup(settings, false, Map.of(), text -> "", "", null, new Marks(disk));
-        return (LocalNode<R>)
-                NodeAssembly.factoryOf(LocalNode.class).assemble(config, ports, machine, run.random.next(), setup);
+        return LocalNode.assemble(
+                config,
+                new LocalNode.Ports(
+                        ports.storage(),
+                        ports.snapshots(),
+                        new InstanceTransport(ports.transport(), setup),
+                        ports.clock()),
+                machine,
+                run.random.next());
     }
 
     private record Marks(Disk disk) implements MarkFolder {

@@ -52,7 +52,7 @@ final class HouseRules {
                     "io.jangada.core.snapshot"),
             Set.of("io.jangada.core.step"),
             Set.of("io.jangada.core.message"),
-            Set.of("io.jangada.core.config"),
+            Set.of("io.jangada.core.config", "io.jangada.core.notice"),
             Set.of("io.jangada.core.model"));
 
     /**
@@ -73,11 +73,17 @@ final class HouseRules {
     static final List<Set<String>> NODE_ORDER = List.of(
             Set.of("io.jangada.node"),
             Set.of("io.jangada.node.host"),
+            Set.of("io.jangada.node.running"),
             Set.of("io.jangada.node.loop"),
+            Set.of("io.jangada.node.repair"),
+            Set.of("io.jangada.node.leadership", "io.jangada.node.restore", "io.jangada.node.time"),
+            Set.of("io.jangada.node.life"),
             Set.of("io.jangada.node.apply", "io.jangada.node.bootstrap"),
             Set.of("io.jangada.node.disk"),
             Set.of("io.jangada.node.compare"),
+            Set.of("io.jangada.node.folder"),
             Set.of("io.jangada.node.request"),
+            Set.of("io.jangada.node.duty"),
             Set.of("io.jangada.node.memory", "io.jangada.node.observe", "io.jangada.node.thread"));
 
     /** An allow-list, so that packages which Java or a library adds later are forbidden too. */
@@ -125,7 +131,7 @@ final class HouseRules {
             .that()
             .resideInAPackage("io.jangada.node..")
             .should(new KeepThePackageOrder(NODE_ORDER))
-            .because("the workers reach the loop only through its inbox, and the loop does not know about hosts");
+            .because("duties and workers do not know the loop, and the loop does not know about hosts");
 
     static final ArchRule NO_PACKAGE_CYCLES = slices().matching("io.jangada.(**)")
             .should()

@@ -5,8 +5,8 @@ import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.replication.Forwarded;
-import io.jangada.core.replication.ForwardedCodec;
+import io.jangada.core.notice.Notice;
+import io.jangada.core.replication.Notices;
 import io.jangada.testkit.check.LeasePromises;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.sim.Activity;
@@ -46,7 +46,7 @@ final class MessageChecks {
                 && message.term() > 0
                 && (!greeted || world.plan().has(Activity.MIXED_VERSIONS))) {
             world.order().usesOlderLeader(message.from());
-        } else if (ForwardedCodec.decode(message) instanceof Forwarded.Commands batch) {
+        } else if (Notices.decode(message) instanceof Notice.Commands batch) {
             List<Long> serials =
                     batch.commands().stream().map(SimCommand::serialOf).toList();
             world.checks().check(() -> world.order().forwarded(message.from(), serials));

@@ -8,7 +8,7 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Limits;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
-import io.jangada.core.replication.ForwardedCodec;
+import io.jangada.core.notice.Notice;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.SimRandom;
@@ -184,7 +184,7 @@ final class SimProposals {
                 .filter(command -> command.length <= limits.maxCommandBytes())
                 .mapToLong(command -> Entry.weightOf(command.length))
                 .sum();
-        return commands.size() <= ForwardedCodec.MAX_COUNT
+        return commands.size() <= Notice.MAX_COUNT
                 && weight <= Math.max(limits.maxAppendBytes(), limits.maxCommandBytes());
     }
 

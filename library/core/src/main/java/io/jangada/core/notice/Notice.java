@@ -1,0 +1,138 @@
+package io.jangada.core.notice;
+
+import io.jangada.core.model.NodeId;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message without a type of its own on the wire. It travels in a {@code ForwardRequest} of term 0, which all
+ * transports carry and older releases ignore. Each new message is a record in this file, and a line in {@link Id}.
+ *
+ * <p>A notice can be lost, repeated or late, and changes no term. Its receiver must check that the sender is a member.
+ */
+public sealed interface Notice {
+
+    /** The limit for the commands or answers in one notice. */
+    int MAX_COUNT = 4_096;
+
+    /** Returns the fields in the order in which the reader in {@link Id} takes them. Add a new field at the end. */
+    byte[] bytes();
+
+    /** The table of request ids. They are part of the wire format, and are never reused. */
+    record Id(long value, Class<? extends Notice> type, Function<NoticeBytes, Notice> reader) {
+
+        // The base forms of extension messages, which ExtensionCodec reads. The first four are in a ReadIndexRequest.
+        public static final long REMOVAL = 0;
+        public static final long FOUNDING = -1;
+        public static final long REPLICA = -2;
+        public static final long HOST_TRANSFER = -3;
+        public static final long HOST_HEARTBEAT = 0;
+        public static final long MOVED = -1;
+        public static final long HISTORY = -3;
+        public static final long STATE = -4;
+
+        private static final Id[] TABLE = {
+            new Id(-5, Commands.class, Commands::read),
+            new Id(-6, Answers.class, Answers::read),
+            new Id(-7, Transfer.class, in -> new Transfer(in.number(), new NodeId(in.number()))),
+            new Id(-8, Support.class, in -> new Support(in.number(), in.number() != 0)),
+        };
+
+        public static Id of(Class<?> type) {
+            for (Id id : TABLE) {
+                if (id.type == type) {
+                    return id;
+                }
+            }
+            throw new IllegalArgumentException(type + " has no id. Add it to the table in Notice.Id");
+        }
+
+        /** Returns null if this release has no notice with that id. */
+        public static @Nullable Id find(long value) {
+            for (Id id : TABLE) {
+                if (id.value == value) {
+                    return id;
+                }
+            }
+            return null;
+        }
+    }
+
+    /**
+     * Commands with consecutive ids of one run, for a leader with {@code PeerFeature.ORDERED_COMMANDS}. The leader
+     * appends each only if it has appended the previous one.
+     *
+     * @param afterId the command that the first one must follow; 0 if there is none
+     */
+    record Commands(long term, long firstId, long afterId, List<byte[]> commands) implements Notice {
+
+        /** Returns a request that makes the leader reject these commands unless it has appended them. */
+        public static Commands query(long term, long firstId, int count) {
+            return new Commands(term, firstId, firstId, Collections.nCopies(count, new byte[0]));
+        }
+
+        public boolean isQuery() {
+            return afterId == firstId;
+        }
+
+        @Override
+        public byte[] bytes() {
+            int size = 0;
+            for (byte[] command : commands) {
+                size += Integer.BYTES + command.length;
+            }
+            NoticeBytes out = NoticeBytes.withRoom(size, term, firstId, afterId, commands.size());
+            commands.forEach(out::putSized);
+            return out.array();
+        }
+
+        private static Commands read(NoticeBytes in) {
+            long term = in.number();
+            long firstId = in.number();
+            long afterId = in.number();
+            byte[][] commands = new byte[in.count(MAX_COUNT)][];
+            Arrays.setAll(commands, i -> in.sized());
+            return new Commands(term, firstId, afterId, Arrays.asList(commands));
+        }
+    }
+
+    /**
+     * The same outcome for consecutive commands. If they are appended, their indexes are consecutive too.
+     *
+     * @param outcome the code of a {@code ForwardOutcome}
+     */
+    record Answers(long term, long firstId, int count, int outcome, long firstIndex) implements Notice {
+
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.of(term, firstId, count, outcome, firstIndex);
+        }
+
+        private static Answers read(NoticeBytes in) {
+            return new Answers(in.number(), in.number(), in.count(MAX_COUNT), (int) in.number(), in.number());
+        }
+    }
+
+    /** Asks the leader of this term for a leadership transfer. It has no answer. */
+    record Transfer(long term, NodeId target) implements Notice {
+
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.of(term, target.value());
+        }
+    }
+
+    /**
+     * Asks whether the leader of this term reads {@link Commands}, or confirms it. Some transports report no features.
+     */
+    record Support(long term, boolean asks) implements Notice {
+
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.of(term, asks ? 1 : 0);
+        }
+    }
+}

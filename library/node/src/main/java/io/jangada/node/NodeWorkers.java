@@ -1,0 +1,98 @@
+package io.jangada.node;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.Witness;
+import io.jangada.api.spi.Clock;
+import io.jangada.core.Raft;
+import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.EntrySkips;
+import io.jangada.node.apply.SkipWait;
+import io.jangada.node.apply.SnapshotTrigger;
+import io.jangada.node.apply.StartState;
+import io.jangada.node.apply.StateRestorer;
+import io.jangada.node.apply.Stores;
+import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.disk.BackgroundWorker;
+import io.jangada.node.disk.Journal;
+import io.jangada.node.disk.LogReads;
+import io.jangada.node.disk.SnapshotWorker;
+import io.jangada.node.folder.FolderMarks;
+import io.jangada.node.host.GroupTransport;
+import io.jangada.node.observe.Meters;
+import io.jangada.node.observe.Observers;
+import io.jangada.node.request.Inbox;
+import io.jangada.node.thread.CallbackExecutor;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the core from the stored state, and creates the workers of a node, which reach the loop through its inbox. */
+record NodeWorkers<R extends @Nullable Object>(
+        Clock clock,
+        Inbox<R> inbox,
+        CallbackExecutor callbacks,
+        Observers observers,
+        Meters meters,
+        Raft raft,
+        FolderMarks marks,
+        LocalDigests digests,
+        LogReads log,
+        SkipWait skips,
+        Journal journal,
+        Applier<R> applier,
+        BackgroundWorker background,
+        SnapshotWorker snapshots) {
+
+    static <R extends @Nullable Object> NodeWorkers<R> create(
+            NodeConfig config,
+            LocalNode.Ports ports,
+            StateMachine<R> stateMachine,
+            long seed,
+            @Nullable GroupTransport host,
+            @Nullable InstanceSetup setup) {
+        Clock clock = ports.clock();
+        CallbackExecutor callbacks = new CallbackExecutor(host == null ? null : config.group());
+        Inbox<R> inbox = new Inbox<>(config.inboxCapacity(), host == null ? null : host.memory());
+        Observers observers = new Observers(callbacks);
+        Meters meters = new Meters(clock, callbacks.group());
+
+        Stores stores = new Stores(ports.storage(), ports.snapshots(), clock);
+        LogPosition applied = StateRestorer.trustedPosition(stateMachine, stores);
+        StartState start = StartState.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied)
+                .committedTo(ports.storage().recoveredCommitIndex());
+        Raft raft = stateMachine instanceof Witness
+                ? Raft.startWitness(config.raft(), start.recovered(), seed, clock.nanoTime())
+                : Raft.start(config.raft(), start.recovered(), seed, clock.nanoTime());
+        // If the log is damaged, the commit index is less than the state machine has applied.
+        MembershipAt membership = start.membershipAtStart(config.raft())
+                .orElseGet(() -> raft.membershipAt(raft.status().commitIndex()));
+
+        LocalDigests digests = new LocalDigests(stateMachine, inbox::wake, clock);
+        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
+        SnapshotTrigger trigger =
+                new SnapshotTrigger(stateMachine, ports.snapshots(), config.snapshots(), snapshots, membership, start);
+        var background =
+                new BackgroundWorker(stores.log(), ports.snapshots(), inbox, observers, meters, trigger::request);
+        FolderMarks marks = new FolderMarks(setup == null ? null : setup.folder(), background::submit, inbox);
+        Journal journal = new Journal(ports.storage(), inbox, meters, clock);
+        SkipWait wait = new SkipWait(inbox);
+        EntrySkips skips = new EntrySkips(config.group(), config.raft().self(), stores, wait, marks);
+        Applier<R> applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters, skips);
+        return new NodeWorkers<>(
+                clock,
+                inbox,
+                callbacks,
+                observers,
+                meters,
+                raft,
+                marks,
+                digests,
+                stores.log(),
+                wait,
+                journal,
+                applier,
+                background,
+                snapshots);
+    }
+}

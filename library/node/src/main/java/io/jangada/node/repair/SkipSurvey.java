@@ -1,0 +1,150 @@
+package io.jangada.node.repair;
+
+import static io.jangada.api.internal.GroupScope.inGroup;
+
+import io.jangada.core.RaftStatus;
+import io.jangada.core.message.Message;
+import io.jangada.core.message.StateNotice;
+import io.jangada.core.message.StateNotice.Kind;
+import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.Event;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.SkipWait;
+import io.jangada.node.compare.StatePeers;
+import io.jangada.node.duty.Duty;
+import io.jangada.node.duty.Turn;
+import io.jangada.node.request.Inbox;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a leader that waits before a command append the record that skips it. Each member with a state must wait there
+ * after a failure of its own. No timeout replaces an answer, because a silent member may have acknowledged the command.
+ */
+public final class SkipSurvey implements Duty {
+    private static final Logger LOG = LoggerFactory.getLogger(SkipSurvey.class);
+    private static final long BEFORE = 0;
+    private static final long WAITS = 1;
+    private static final long APPLIED = 2;
+    private static final long FAILED = 3;
+    private static final int COUNTS_FAILURES = 1;
+    private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final SkipWait wait;
+    private final Applier<?> applier;
+    private final Inbox<?> inbox;
+    private final Map<NodeId, Long> answers = new TreeMap<>();
+
+    /** The command and the term of the latest record that this node has appended. */
+    private LogPosition recorded = new LogPosition(0, 0);
+
+    private long askedIndex;
+    private long askAtNanos;
+    private long roundEndNanos;
+    private long warnAtNanos = Long.MIN_VALUE;
+
+    public SkipSurvey(SkipWait wait, Applier<?> applier, Inbox<?> inbox) {
+        this.wait = wait;
+        this.applier = applier;
+        this.inbox = inbox;
+    }
+
+    private static long answerOf(SkipWait.Waiting own) {
+        return own.hasFailed() ? FAILED : WAITS;
+    }
+
+    @Override
+    public void receive(Message message, Turn turn) {
+        StateNotice notice = (StateNotice) message;
+        SkipWait.Waiting own = wait.current();
+        if (notice.kind() == Kind.SKIP_QUERY) {
+            long other = applier.appliedIndex() >= notice.id() ? APPLIED : BEFORE;
+            long answer = own != null && own.index() == notice.id() ? answerOf(own) : other;
+            // A leader of release 0.6.0 skips without failures, unless a member reports the command as applied.
+            StatePeers.send(
+                    turn,
+                    notice.from(),
+                    Kind.SKIP,
+                    notice.id(),
+                    0,
+                    notice.format() == COUNTS_FAILURES ? answer : APPLIED);
+        } else if (notice.id() == askedIndex && StatePeers.peers(turn).contains(notice.from())) {
+            answers.put(notice.from(), notice.value());
+        }
+    }
+
+    @Override
+    public long run(Turn turn) {
+        SkipWait.Waiting own = wait.current();
+        if (own == null) {
+            return NEVER;
+        }
+        boolean ends = turn.nowNanos() >= roundEndNanos;
+        if (askedIndex == own.index()) {
+            decide(own, turn, ends);
+        }
+        if (askedIndex != own.index() || ends) {
+            askedIndex = own.index();
+            answers.clear();
+            answers.put(turn.self(), answerOf(own));
+            askAtNanos = turn.nowNanos();
+            roundEndNanos = turn.nowNanos() + 2 * turn.electionNanos();
+        }
+        if (turn.nowNanos() >= askAtNanos) {
+            askAtNanos = turn.retryAtNanos();
+            StatePeers.peers(turn)
+                    .forEach(peer -> StatePeers.send(turn, peer, Kind.SKIP_QUERY, own.index(), COUNTS_FAILURES, 0));
+        }
+        return askAtNanos;
+    }
+
+    private List<NodeId> membersThat(LongPredicate answer, Turn turn) {
+        return StatePeers.withState(turn.members()).stream()
+                .filter(member -> answer.test(answers.getOrDefault(member, BEFORE)))
+                .toList();
+    }
+
+    private void decide(SkipWait.Waiting own, Turn turn, boolean ends) {
+        List<NodeId> wanting = membersThat(answer -> answer == WAITS || answer == FAILED, turn);
+        if (!wait.isWantedByMajority(own.index())
+                && 2 * wanting.size() > StatePeers.withState(turn.members()).size()) {
+            wait.wantedByMajority(own.index());
+            applier.wake();
+        }
+        RaftStatus status = turn.status();
+        LogPosition attempt = new LogPosition(own.index(), status.term());
+        List<NodeId> missing = new ArrayList<>(membersThat(answer -> answer != FAILED, turn));
+        // A replacement gets its vote only after the command, so its failure stands for the silent member.
+        missing.removeIf(member -> ends
+                && !answers.containsKey(member)
+                && turn.members().promotions().containsValue(member));
+        boolean agreed = missing.isEmpty();
+        // A second record would stop the members that have passed the first. So all earlier terms must be searched.
+        boolean isFirst = own.searchedTerm() == status.term() && !recorded.equals(attempt);
+        if (agreed && isFirst && status.leads() && inbox.restore() == null) {
+            turn.step(new Event.Reserve(true));
+            turn.step(own.append());
+            recorded = turn.status().lastIndex() > status.lastIndex() ? attempt : recorded;
+            turn.step(new Event.Reserve(false));
+        } else if (ends && !agreed && turn.nowNanos() >= warnAtNanos) {
+            warnAtNanos = turn.nowNanos() + WARNING_NANOS;
+            LOG.warn(
+                    inGroup("node {} cannot skip the command at index {} yet: {} do not wait there after a failure,"
+                            + " and {} have applied it. If a member has applied it, remove skipEntries and run code"
+                            + " that applies it. Otherwise restart these members with the same skipEntries and release"
+                            + " 0.7.0 or later, and once more if they fail. If one is lost, replace or remove it,"
+                            + " which can lose a command that only it has acknowledged"),
+                    turn.self(),
+                    own.index(),
+                    missing,
+                    membersThat(answer -> answer == APPLIED, turn));
+        }
+    }
+}
