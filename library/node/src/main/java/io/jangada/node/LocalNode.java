@@ -391,7 +391,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     @Override
     public void addMetricsListener(MetricsListener listener) {
         meters.add(requireNonNull(listener, "listener"));
-        inbox.wake();
+        inbox.wakeInNextTurn();
     }
 
     @Override

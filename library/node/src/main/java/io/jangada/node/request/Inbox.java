@@ -165,6 +165,11 @@ public final class Inbox<R> {
         signal.run();
     }
 
+    /** As {@link #wake}, but causes no turn. */
+    public void wakeInNextTurn() {
+        woken.set(true);
+    }
+
     /** Returns whether {@link #wake} was called since the previous call. */
     public boolean pollWake() {
         return woken.get() && woken.getAndSet(false);
