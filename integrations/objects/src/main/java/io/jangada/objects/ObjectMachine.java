@@ -113,7 +113,7 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
     }
 
     S restoredCopy() {
-        return enabled.isEmpty() ? state : model.read(bytes(ObjectModel.MAX_STATE_BYTES));
+        return enabled.isEmpty() ? state : model.restoredCopy(state, enabled);
     }
 
     byte[] bytes(int maxBytes) {

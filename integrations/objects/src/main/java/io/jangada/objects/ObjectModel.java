@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -83,6 +84,20 @@ final class ObjectModel<S> {
 
     S read(byte[] bytes) {
         return (S) requireNonNull(JsonIn.read(state, bytes, 0, JsonOut.Mode.STATE, JsonOut.ALL));
+    }
+
+    /** Returns the state that a snapshot with these lines would restore. */
+    S restoredCopy(S value, Set<String> enabled) {
+        return (S) JsonOut.restoredCopy(state, value, filter(enabled), MAX_STATE_BYTES);
+    }
+
+    /** Returns a warning if the state, a command or an event depends on the data of the JDK. */
+    Optional<String> jdkDataWarning() {
+        return Optional.of(String.join(", ", classes.jdkDataFields()))
+                .filter(fields -> !fields.isEmpty())
+                .map(fields -> "These fields depend on the data of the JDK: " + fields + ". A member with another JDK,"
+                        + " even another update, can stop or diverge. Use Replicated.transactional, whose members can"
+                        + " have different JDKs, or store an Instant, an OffsetDateTime or the id as a String");
     }
 
     /** Returns a test for the enabled lines, which are a part of this schema. */

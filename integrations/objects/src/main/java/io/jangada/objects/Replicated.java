@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
@@ -50,7 +51,8 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>All methods are thread-safe. Futures complete on a small pool of threads, so a dependent action never blocks the
- * node. They fail with a {@link CommandFailedException}, a {@link ResultLostException} or an
+ * node. Such actions and the listeners have the context class loader of the thread that has started the member. Futures
+ * fail with a {@link CommandFailedException}, a {@link ResultLostException} or an
  * {@link io.jangada.api.error.RaftException}.
  *
  * @param <S> the state
@@ -72,6 +74,7 @@ public final class Replicated<S> implements AutoCloseable {
             ForkJoinPool.defaultForkJoinWorkerThreadFactory,
             null,
             true);
+    private final Executor completions = new ApplicationExecutor(this::complete);
     private final Thread atExit = new Thread(this::takeLastSnapshot, "jangada-last-snapshot");
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable RemoteServer server;
@@ -81,7 +84,8 @@ public final class Replicated<S> implements AutoCloseable {
             ObjectMachine<S> machine,
             SessionOptions options,
             OutboxListener<Object> listener) {
-        this.member = new ObjectMember<>(node, machine, options, SessionClock.system(), listener, listenerThread);
+        this.member = new ObjectMember<>(
+                node, machine, options, SessionClock.system(), listener, new ApplicationExecutor(listenerThread));
     }
 
     /**
@@ -99,7 +103,7 @@ public final class Replicated<S> implements AutoCloseable {
      * together can take effect in any order.
      */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
-        return member.execute(requireNonNull(command, "command"), this::complete);
+        return member.execute(requireNonNull(command, "command"), completions);
     }
 
     /** Returns a copy of the result of a query. It includes every command that had completed before, on any member. */
@@ -109,7 +113,7 @@ public final class Replicated<S> implements AutoCloseable {
 
     /** Runs a query, as {@link #read(Query)} does, with another consistency. */
     public <R extends @Nullable Object> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {
-        return member.read(level, requireNonNull(query, "query"), this::complete);
+        return member.read(level, requireNonNull(query, "query"), completions);
     }
 
     /** Returns the node, for its status, metrics and backups. */
@@ -277,6 +281,7 @@ public final class Replicated<S> implements AutoCloseable {
          */
         public Replicated<S> start() throws IOException {
             ObjectMachine<S> machine = new ObjectMachine<>(model());
+            machine.model.jdkDataWarning().ifPresent(LOG::warn);
             Jangada<SessionReply<byte[]>> node = Jangada.builder(machine.sessions);
             nodeSettings.accept(node);
             Replicated<S> started = new Replicated<>(node.start(), machine, options, listeners);

@@ -8,6 +8,7 @@ import io.jangada.session.ResultCodec;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
     private final RemoteClient<byte[]> remote;
     private final RequestCodec commands = new RequestCodec(RequestCodec.COMMAND);
     private final RequestCodec queries = new RequestCodec(RequestCodec.QUERY);
+    private final Executor completions = new ApplicationExecutor(Runnable::run);
 
     private ReplicatedClient(RemoteClient<byte[]> remote) {
         this.remote = remote;
@@ -51,7 +53,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     /** Applies a command exactly once, as {@link Replicated#execute} does. */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
-        return commands.call(requireNonNull(command, "command"), remote::propose, Runnable::run);
+        return commands.call(requireNonNull(command, "command"), remote::propose, completions);
     }
 
     /** Runs a registered query. The result includes every command that had completed before. */
@@ -61,7 +63,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     /** Runs a registered query with another consistency. */
     public <R extends @Nullable Object> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {
-        return queries.call(requireNonNull(query, "query"), bytes -> remote.read(level, bytes), Runnable::run);
+        return queries.call(requireNonNull(query, "query"), bytes -> remote.read(level, bytes), completions);
     }
 
     @Override

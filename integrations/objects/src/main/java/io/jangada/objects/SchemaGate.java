@@ -106,12 +106,24 @@ final class SchemaGate {
             return CompletableFuture.completedFuture(String.join(", ", others));
         }
         // A failed entry could succeed in a replay with corrected code, so try the copy first.
-        return node.read(() -> machine.restoredCopy() != null)
-                .thenCompose(copied -> session.submit(machine.model.enableCommand()))
-                .thenApply(reply -> "")
-                .exceptionallyCompose(failure -> ObjectReplies.causeOf(failure) instanceof UnstorableException why
-                        ? CompletableFuture.completedFuture(UNSTORABLE + why.getMessage())
-                        : CompletableFuture.failedFuture(failure));
+        return node.read(this::tryCopy)
+                .thenCompose(reason -> reason.isEmpty()
+                        ? session.submit(machine.model.enableCommand()).thenApply(reply -> "")
+                        : CompletableFuture.completedFuture(reason));
+    }
+
+    /** Returns the obstacle, or "". A failure must end the attempt, because all commands wait for that. */
+    private String tryCopy() {
+        try {
+            Object unused = machine.restoredCopy();
+            return "";
+        } catch (UnstorableException e) {
+            return UNSTORABLE + e.getMessage();
+        } catch (OutOfMemoryError e) {
+            return UNSTORABLE + "the heap has no room for a copy of it. Raise -Xmx on all members, or delete data";
+        } catch (RuntimeException | Error e) {
+            return UNSTORABLE + "copying it throws " + e;
+        }
     }
 
     private void settle(String reason) {

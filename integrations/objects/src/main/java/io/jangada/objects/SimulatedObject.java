@@ -3,6 +3,7 @@ package io.jangada.objects;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.objects.json.JsonOut;
 import io.jangada.session.SessionCommand;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +15,7 @@ import java.util.Optional;
 
 /** A replicated object for the testkit, which compares the fields that are not transient. */
 final class SimulatedObject<S> implements StateMachine<byte[]> {
-    private static final ObjectMapper TREES = new ObjectMapper();
+    private static final ObjectMapper TREES = new ObjectMapper(JsonOut.newFactory());
 
     final transient ObjectMachine<S> machine;
     final List<Object> stored = new ArrayList<>();

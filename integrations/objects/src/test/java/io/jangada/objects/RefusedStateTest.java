@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Currency;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -99,6 +104,32 @@ final class RefusedStateTest {
         Maps shared = new Maps(new TreeMap<>());
         refused(() -> shared, "a new, equal object");
         refused(() -> new Started(UUID.randomUUID()), "a new, equal object");
+    }
+
+    record Calendar(Map<ZoneId, List<ZonedDateTime>> days, ZoneId home, ZoneOffset offset, Instant created) {}
+
+    record Pay(Currency currency) implements Command<Calendar, ZoneId> {
+        @Override
+        public ZoneId applyTo(Calendar calendar, CommandContext context) {
+            return calendar.home;
+        }
+    }
+
+    record Greeted(Character.UnicodeScript script) {}
+
+    @Test
+    void typesThatDependOnTheDataOfTheJdkGiveAWarning() {
+        ObjectModel<Calendar> model = Replicated.builder(
+                        () -> new Calendar(Map.of(), ZoneOffset.UTC, ZoneOffset.UTC, Instant.EPOCH))
+                .commands(Pay.class)
+                .onEvent(Greeted.class, (id, event) -> {})
+                .model();
+        assertThat(model.jdkDataWarning().orElseThrow())
+                .contains("Calendar.days[] (ZoneId", "Calendar.days[][] (ZonedDateTime", "Calendar.home (ZoneId")
+                .contains("Pay.currency (Currency", "Greeted.script", "stop or diverge", "Replicated.transactional")
+                .doesNotContain("Calendar.offset", "Calendar.created");
+        assertThat(model.schema).contains("Calendar.offset: ZoneId");
+        assertThat(Releases.first().model().jdkDataWarning()).isEmpty();
     }
 
     record Crew(List<String> names) {

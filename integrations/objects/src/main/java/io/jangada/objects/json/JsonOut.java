@@ -1,8 +1,10 @@
 package io.jangada.objects.json;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -21,7 +23,7 @@ public final class JsonOut {
     public static final int MAX_MESSAGE_BYTES = 16 << 20;
 
     static final int MAX_DEPTH = 100;
-    static final JsonFactory JSON = new JsonFactory();
+    static final JsonFactory JSON = newFactory();
 
     /** The rules for a value. */
     public enum Mode {
@@ -43,7 +45,10 @@ public final class JsonOut {
     /** Rises with each written value that is mutable or has no {@code equals}. Only such values are shared. */
     long identities;
 
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    /** True if the reader gets the immutable values of the original, so that shared ones are not multiplied. */
+    boolean sharesImmutables;
+
+    private final LimitedBytes bytes;
     private final IdentityHashMap<Object, Written> numbers = new IdentityHashMap<>(2);
     private final int maxBytes;
     private int nextNumber;
@@ -52,7 +57,8 @@ public final class JsonOut {
     /** The hash of the current value so far. */
     private long hash;
 
-    private JsonOut(Mode mode, Predicate<String> schema, int maxBytes) {
+    private JsonOut(Mode mode, Predicate<String> schema, int maxBytes, boolean storesBytes) {
+        this.bytes = new LimitedBytes(storesBytes ? maxBytes : 0);
         this.mode = mode;
         this.schema = schema;
         this.maxBytes = maxBytes;
@@ -63,10 +69,22 @@ public final class JsonOut {
         }
     }
 
+    /** Returns a factory without a limit for strings, which Jackson 2.23 also applies to the Base64 of a byte array. */
+    public static JsonFactory newFactory() {
+        try {
+            return new JsonFactory()
+                    .setStreamReadConstraints(StreamReadConstraints.builder()
+                            .maxStringLength(Integer.MAX_VALUE)
+                            .build());
+        } catch (NoClassDefFoundError e) {
+            return new JsonFactory(); // Jackson 2.14 has no limits.
+        }
+    }
+
     /** Returns the bytes of a value, without the fields that the schema lacks. */
     public static byte[] write(
             ValueShape shape, @Nullable Object value, Mode mode, Predicate<String> schema, int maxBytes) {
-        return new JsonOut(mode, schema, maxBytes).whole(shape, value, shape.rootPath());
+        return new JsonOut(mode, schema, maxBytes, true).whole(shape, value, shape.rootPath());
     }
 
     /**
@@ -74,7 +92,7 @@ public final class JsonOut {
      * program.
      */
     public static long hash(ValueShape shape, Object state, Predicate<String> schema, int maxBytes) {
-        JsonOut out = new JsonOut(Mode.STATE, schema, maxBytes);
+        JsonOut out = new JsonOut(Mode.STATE, schema, maxBytes, false);
         out.whole(shape, state, shape.rootPath());
         return out.hash;
     }
@@ -99,14 +117,33 @@ public final class JsonOut {
         if (value == null || ScalarShape.of(value.getClass()) != null) {
             return value;
         }
-        JsonOut out = new JsonOut(Mode.RESULT, ALL, MAX_MESSAGE_BYTES);
+        JsonOut out = new JsonOut(Mode.RESULT, ALL, MAX_MESSAGE_BYTES, true);
         return (T) JsonIn.read(
                 anything, out.whole(anything, value, anything.name), 0, Mode.RESULT, ALL, out.runtimeShapes);
     }
 
+    /**
+     * Returns the state that writing and reading would give, or throws the same exception. The copy shares strings with
+     * the original, and has each immutable value once. So its memory follows the objects, not the size of their JSON.
+     */
+    public static Object restoredCopy(ValueShape shape, Object state, Predicate<String> schema, int maxBytes) {
+        // The limits of size and depth apply to the stored form, which repeats immutable values.
+        new JsonOut(Mode.STATE, schema, maxBytes, false).whole(shape, state, shape.rootPath());
+        JsonOut out = new JsonOut(Mode.STATE, schema, Integer.MAX_VALUE, true);
+        out.sharesImmutables = true;
+        byte[] bytes = out.whole(shape, state, shape.rootPath());
+        return requireNonNull(JsonIn.read(shape, bytes, 0, Mode.STATE, ALL, out.runtimeShapes));
+    }
+
+    /** Writes a value with a shape that the reader gets directly. */
+    void writeWithRuntimeShape(ValueShape shape, Object value) throws IOException {
+        runtimeShapes.add(shape);
+        shape.write(value, this);
+    }
+
     /** Checks a part of a state, and returns its objects that can be shared. */
     static Set<Object> mutableParts(ValueShape shape, @Nullable Object value) {
-        JsonOut out = new JsonOut(Mode.STATE, ALL, Integer.MAX_VALUE);
+        JsonOut out = new JsonOut(Mode.STATE, ALL, Integer.MAX_VALUE, false);
         out.whole(shape, value, "");
         return out.numbers.keySet();
     }
@@ -119,7 +156,7 @@ public final class JsonOut {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return bytes.toByteArray();
+        return bytes.stored.toByteArray();
     }
 
     void write(ValueShape shape, @Nullable Object value) throws IOException {
@@ -134,7 +171,7 @@ public final class JsonOut {
         } else if (earlier == null) {
             writeNew(shape, value, numbered);
         } else if (mode == Mode.STATE) {
-            identities++;
+            identities += sharesImmutables ? 0 : 1;
             json.writeNumber(earlier.number);
             hash = earlier.hash;
         } else {
@@ -142,7 +179,7 @@ public final class JsonOut {
         }
         hash = mixed(outer, hash);
         depth--;
-        if (bytes.size() + json.getOutputBuffered() > maxBytes) {
+        if (bytes.count + json.getOutputBuffered() > maxBytes) {
             throw new UnstorableException("the whole value has more than " + maxBytes + " bytes. Use a smaller one");
         }
     }
@@ -156,7 +193,7 @@ public final class JsonOut {
         } catch (RuntimeException e) {
             throw new UnstorableException("writing it throws " + e, e);
         }
-        if (numbered && identities != before) {
+        if (numbered && (sharesImmutables || identities != before)) {
             numbers.put(value, new Written(nextNumber, hash));
         }
         // Immutable values count too, so that the numbers stay valid if a later version makes their class mutable.

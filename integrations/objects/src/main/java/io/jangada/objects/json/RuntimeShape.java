@@ -1,6 +1,8 @@
 package io.jangada.objects.json;
 
 import java.io.IOException;
+import java.util.EnumMap;
+import java.util.EnumSet;
 
 /** A value of any storable class. It only serves copies in one process, because the bytes do not name the class. */
 final class RuntimeShape extends ValueShape {
@@ -13,9 +15,17 @@ final class RuntimeShape extends ValueShape {
 
     @Override
     void write(Object value, JsonOut out) throws IOException {
-        ValueShape shape = shapes.ofInstance(value);
-        out.runtimeShapes.add(shape);
-        shape.write(value, out);
+        out.writeWithRuntimeShape(shapeOf(value), value);
+    }
+
+    /** Passes a clone of an empty collection of enums, because no element or declared type names its enum. */
+    private ValueShape shapeOf(Object value) {
+        if (value instanceof EnumSet<?> set && set.isEmpty()) {
+            return new PassedValue(set.clone());
+        } else if (value instanceof EnumMap<?, ?> map && map.isEmpty()) {
+            return new PassedValue(new EnumMap<>(map));
+        }
+        return shapes.ofInstance(value);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.time.Period;
 import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Currency;
 import java.util.HashMap;
@@ -32,6 +33,9 @@ final class ScalarShape extends ValueShape {
 
     /** Parsing a number takes quadratic time. */
     private static final int MAX_OTHER_CHARS = 10_000;
+
+    /** Only a {@code URI} or a big number has a longer text, apart from strings. */
+    private static final int MAX_SHORT_CHARS = 100;
 
     private static final Map<Class<?>, ScalarShape> ALL = new HashMap<>();
 
@@ -64,6 +68,8 @@ final class ScalarShape extends ValueShape {
         add(MonthDay.class, MonthDay::parse);
         add(OffsetTime.class, OffsetTime::parse);
         add(ZoneId.class, ZoneId::of);
+        // It has the stored name and form of a ZoneId, but needs no data of the JDK.
+        ALL.put(ZoneOffset.class, new ScalarShape(ZoneId.class, ZoneId.class, ZoneId::of));
     }
 
     private final Class<?> boxed;
@@ -87,7 +93,7 @@ final class ScalarShape extends ValueShape {
     }
 
     static @Nullable ScalarShape of(Class<?> type) {
-        return ALL.get(ZoneId.class.isAssignableFrom(type) ? ZoneId.class : type);
+        return ALL.get(type != ZoneOffset.class && ZoneId.class.isAssignableFrom(type) ? ZoneId.class : type);
     }
 
     @Override
@@ -104,12 +110,22 @@ final class ScalarShape extends ValueShape {
             // Java 19 has changed the decimal form, so members would have different digests.
             out.writeString(Double.toHexString(((Number) value).doubleValue()));
         } else {
-            out.writeString(limited(value.toString()));
+            String text = limited(value.toString());
+            if (out.sharesImmutables
+                    && value.getClass() == boxed
+                    && (boxed == String.class || text.length() > MAX_SHORT_CHARS)) {
+                out.writeWithRuntimeShape(new PassedValue(value), value);
+            } else {
+                out.writeString(text);
+            }
         }
     }
 
     @Override
     Object read(JsonIn in) throws IOException {
+        if (boxed != Boolean.class && in.json.currentToken().isBoolean() && in.runtimeShapes.hasNext()) {
+            return in.runtimeShapes.next().read(in);
+        }
         in.require(
                 boxed == Boolean.class
                         ? in.json.currentToken().isBoolean()

@@ -1,6 +1,10 @@
 package io.jangada.objects.json;
 
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Currency;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -13,10 +17,19 @@ import java.util.stream.Stream;
 
 /** Collects a schema: one line for each class, field, enum value and subtype that can occur in the bytes. */
 public final class SchemaWalk {
+    /** The types whose values depend on the data of the JDK, with what an update of the JDK changes. */
+    private static final Map<Class<?>, String> JDK_DATA = Map.of(
+            ZonedDateTime.class, "ZonedDateTime: a JDK can lack the zone, or have other rules for it",
+            ZoneId.class, "ZoneId: a JDK can lack the zone, or have other rules for it",
+            Currency.class, "Currency: a JDK can lack the currency, or have other digits for it",
+            Character.UnicodeScript.class, "UnicodeScript: a JDK can lack the script");
+
     final SortedSet<String> lines = new TreeSet<>();
     final List<ObjectShape> stateClasses = new ArrayList<>();
     private final Set<ValueShape> visited = new HashSet<>();
     private final Map<String, Class<?>> owners = new HashMap<>();
+    private final SortedSet<String> jdkDataFields = new TreeSet<>();
+    private String path = "";
 
     /** True while the types of the state are visited, which have stricter rules. */
     boolean inState = true;
@@ -38,18 +51,30 @@ public final class SchemaWalk {
         return new LinkedHashSet<>(lines);
     }
 
+    /** Returns the paths of the fields that depend on the data of the JDK, each with its type and risk. */
+    public List<String> jdkDataFields() {
+        return List.copyOf(jdkDataFields);
+    }
+
     /** Refuses the fields that the objects of an earlier schema cannot get. */
     public void requireAddableTo(Set<String> earlier) {
         stateClasses.forEach(each -> each.requireAddableTo(earlier));
     }
 
     void visit(ValueShape shape, String step) {
+        String outer = path;
+        path += step;
+        if (JDK_DATA.containsKey(shape.type) && shape != ScalarShape.of(ZoneOffset.class)) {
+            jdkDataFields.add(path + " (" + JDK_DATA.get(shape.type) + ")");
+        }
         try {
             if (visited.add(shape)) {
                 shape.describe(this);
             }
         } catch (UnstorableException e) {
             throw e.in(step);
+        } finally {
+            path = outer;
         }
     }
 

@@ -220,6 +220,22 @@ final class RoundTripTest {
         }
     }
 
+    /** Members of earlier releases write and read the state where later ones copy it. */
+    @Test
+    void aRestoredCopyEqualsTheStateFromItsBytesAndHasTheSameLimit() {
+        for (int seed = 0; seed < Seeds.count(2_000); seed++) {
+            Part original = tree(seed);
+            byte[] bytes = write(original, JsonOut.Mode.STATE);
+            Part restored = (Part) requireNonNull(JsonIn.read(shape, bytes, 0, JsonOut.Mode.STATE, JsonOut.ALL));
+            Part copy = (Part) JsonOut.restoredCopy(shape, original, JsonOut.ALL, bytes.length);
+            assertThat(write(copy, JsonOut.Mode.STATE)).as("seed %d", seed).isEqualTo(bytes);
+            assertThat(behaviour(copy)).as("seed %d", seed).isEqualTo(behaviour(restored));
+            assertThat(write(original, JsonOut.Mode.STATE)).as("seed %d", seed).isEqualTo(bytes);
+            assertThatThrownBy(() -> JsonOut.restoredCopy(shape, original, JsonOut.ALL, bytes.length - 1))
+                    .hasMessageContaining("the whole value has more than");
+        }
+    }
+
     @Test
     void aCommandArrivesEqualOrIsRefusedForASharedObject() {
         for (int seed = 0; seed < Seeds.count(2_000); seed++) {
@@ -244,6 +260,24 @@ final class RoundTripTest {
                     .as("seed %d", seed)
                     .isEqualTo(write(tree(seed), JsonOut.Mode.STATE));
         }
+    }
+
+    record Rights(EnumSet<Color> granted, EnumMap<Color, Integer> counts) {}
+
+    @Test
+    void aCopyOfAnEmptyEnumCollectionKeepsItsEnum() {
+        Rights original = new Rights(EnumSet.noneOf(Color.class), new EnumMap<>(Color.class));
+        ValueShape anything = Shapes.anything();
+        Rights copy = requireNonNull(JsonOut.copy(anything, List.of(original))).get(0);
+        assertThat(EnumSet.complementOf(copy.granted)).containsExactly(Color.values());
+        copy.granted.add(Color.GREEN);
+        copy.counts.put(Color.GREEN, 1);
+        assertThat(JsonOut.copy(anything, original.granted))
+                .isInstanceOf(EnumSet.class)
+                .isEmpty();
+        assertThat(JsonOut.copy(anything, original.counts))
+                .isInstanceOf(EnumMap.class)
+                .isEmpty();
     }
 
     @Test

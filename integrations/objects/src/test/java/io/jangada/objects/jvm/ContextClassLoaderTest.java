@@ -1,0 +1,79 @@
+package io.jangada.objects.jvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.LocalNetwork;
+import io.jangada.objects.Command;
+import io.jangada.objects.CommandContext;
+import io.jangada.objects.Replicated;
+import io.jangada.objects.ReplicatedClient;
+import io.jangada.ports.FreePorts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Callbacks and listeners have the context class loader of the application that has started the object. */
+@Timeout(120)
+final class ContextClassLoaderTest {
+    /** Holds each call until its callback is attached. */
+    private static final Semaphore ATTACHED = new Semaphore(0);
+
+    record Shop() {}
+
+    record Place() implements Command<Shop, Boolean> {
+        @Override
+        public Boolean applyTo(Shop shop, CommandContext context) {
+            context.emit(this);
+            return awaitCallback();
+        }
+    }
+
+    private static boolean awaitCallback() {
+        ATTACHED.acquireUninterruptibly();
+        return true;
+    }
+
+    private static ClassLoader loaderOfCallback(CompletableFuture<?> call) throws Exception {
+        CompletableFuture<ClassLoader> loader =
+                call.thenApply(result -> Thread.currentThread().getContextClassLoader());
+        ATTACHED.release();
+        return loader.get();
+    }
+
+    @Test
+    void eachApplicationKeepsItsLoader(@TempDir Path folder) throws Exception {
+        ClassLoader outer = Thread.currentThread().getContextClassLoader();
+        // The second application meets the shared threads that the first has started.
+        for (String name : List.of("first", "second")) {
+            ClassLoader application = new ClassLoader(name, outer) {};
+            CompletableFuture<ClassLoader> ofListener = new CompletableFuture<>();
+            String address = "127.0.0.1:" + FreePorts.next();
+            Thread.currentThread().setContextClassLoader(application);
+            try (Replicated<Shop> shop = Replicated.builder(Shop::new)
+                            .commands(Place.class)
+                            .onEvent(
+                                    Place.class,
+                                    (id, event) -> ofListener.complete(
+                                            Thread.currentThread().getContextClassLoader()))
+                            .directory(folder.resolve(name))
+                            .node(node -> node.self(1, "127.0.0.1:10001").network(new LocalNetwork()))
+                            .serve(address)
+                            .start();
+                    ReplicatedClient<Shop> client = ReplicatedClient.start(List.of(address))) {
+                Thread.currentThread().setContextClassLoader(outer);
+                assertThat(List.of(
+                                loaderOfCallback(shop.execute(new Place())),
+                                loaderOfCallback(shop.read(state -> awaitCallback())),
+                                loaderOfCallback(client.execute(new Place())),
+                                ofListener.get()))
+                        .containsOnly(application);
+            } finally {
+                Thread.currentThread().setContextClassLoader(outer);
+            }
+        }
+    }
+}
