@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
@@ -51,9 +50,9 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>All methods are thread-safe. Futures complete on a small pool of threads, so a dependent action never blocks the
- * node. Such actions and the listeners have the context class loader of the thread that has started the member. Futures
- * fail with a {@link CommandFailedException}, a {@link ResultLostException} or an
- * {@link io.jangada.api.error.RaftException}.
+ * node. They fail with a {@link CommandFailedException}, a {@link ResultLostException} or an
+ * {@link io.jangada.api.error.RaftException}. Those threads and the listeners have the context class loader of the
+ * thread that has started the member.
  *
  * @param <S> the state
  */
@@ -64,17 +63,17 @@ public final class Replicated<S> implements AutoCloseable {
     private static final int SNAPSHOT_WAIT_SECONDS = 15;
 
     private final ObjectMember<S> member;
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final ExecutorService listenerThread = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "jangada-events");
         thread.setDaemon(true);
-        return thread;
+        return withLoader(thread);
     });
     private final ForkJoinPool callbacks = new ForkJoinPool(
             Math.max(MIN_CALLBACK_THREADS, Runtime.getRuntime().availableProcessors()),
-            ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+            pool -> withLoader(ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool)),
             null,
             true);
-    private final Executor completions = new ApplicationExecutor(this::complete);
     private final Thread atExit = new Thread(this::takeLastSnapshot, "jangada-last-snapshot");
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable RemoteServer server;
@@ -84,8 +83,7 @@ public final class Replicated<S> implements AutoCloseable {
             ObjectMachine<S> machine,
             SessionOptions options,
             OutboxListener<Object> listener) {
-        this.member = new ObjectMember<>(
-                node, machine, options, SessionClock.system(), listener, new ApplicationExecutor(listenerThread));
+        this.member = new ObjectMember<>(node, machine, options, SessionClock.system(), listener, listenerThread);
     }
 
     /**
@@ -103,7 +101,7 @@ public final class Replicated<S> implements AutoCloseable {
      * together can take effect in any order.
      */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
-        return member.execute(requireNonNull(command, "command"), completions);
+        return member.execute(requireNonNull(command, "command"), this::complete);
     }
 
     /** Returns a copy of the result of a query. It includes every command that had completed before, on any member. */
@@ -113,12 +111,18 @@ public final class Replicated<S> implements AutoCloseable {
 
     /** Runs a query, as {@link #read(Query)} does, with another consistency. */
     public <R extends @Nullable Object> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {
-        return member.read(level, requireNonNull(query, "query"), completions);
+        return member.read(level, requireNonNull(query, "query"), this::complete);
     }
 
     /** Returns the node, for its status, metrics and backups. */
     public RaftNode<?> node() {
         return member.node;
+    }
+
+    /** A thread of a pool has the system class loader or an inherited one, which may not find the application. */
+    private <T extends Thread> T withLoader(T thread) {
+        thread.setContextClassLoader(loader);
+        return thread;
     }
 
     private void complete(Runnable task) {

@@ -8,7 +8,6 @@ import io.jangada.session.ResultCodec;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
     private final RemoteClient<byte[]> remote;
     private final RequestCodec commands = new RequestCodec(RequestCodec.COMMAND);
     private final RequestCodec queries = new RequestCodec(RequestCodec.QUERY);
-    private final Executor completions = new ApplicationExecutor(Runnable::run);
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
     private ReplicatedClient(RemoteClient<byte[]> remote) {
         this.remote = remote;
@@ -53,7 +52,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     /** Applies a command exactly once, as {@link Replicated#execute} does. */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
-        return commands.call(requireNonNull(command, "command"), remote::propose, completions);
+        return commands.call(requireNonNull(command, "command"), remote::propose, this::complete);
     }
 
     /** Runs a registered query. The result includes every command that had completed before. */
@@ -63,7 +62,19 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     /** Runs a registered query with another consistency. */
     public <R extends @Nullable Object> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {
-        return queries.call(requireNonNull(query, "query"), bytes -> remote.read(level, bytes), completions);
+        return queries.call(requireNonNull(query, "query"), bytes -> remote.read(level, bytes), this::complete);
+    }
+
+    /** Sets the class loader of this application for a callback, because all clients of a JVM share their threads. */
+    private void complete(Runnable task) {
+        Thread thread = Thread.currentThread();
+        ClassLoader previous = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
+        try {
+            task.run();
+        } finally {
+            thread.setContextClassLoader(previous);
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.seeds.Seeds;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -234,6 +235,21 @@ final class RoundTripTest {
             assertThatThrownBy(() -> JsonOut.restoredCopy(shape, original, JsonOut.ALL, bytes.length - 1))
                     .hasMessageContaining("the whole value has more than");
         }
+    }
+
+    record Letter(String text, URI link) {}
+
+    record Inboxes(List<Letter> letters) {}
+
+    @Test
+    void aRestoredCopyDoesNotMultiplyImmutableValues() {
+        Letter letter = new Letter("News", URI.create("urn:" + "x".repeat(100)));
+        Inboxes original = new Inboxes(List.of(letter, letter));
+        Inboxes copy = (Inboxes) JsonOut.restoredCopy(
+                new Shapes(element -> null).ofState(() -> original), original, JsonOut.ALL, Integer.MAX_VALUE);
+        assertThat(copy.letters.get(0)).isSameAs(copy.letters.get(1));
+        assertThat(copy.letters.get(0).text).isSameAs(letter.text);
+        assertThat(copy.letters.get(0).link).isSameAs(letter.link);
     }
 
     @Test
