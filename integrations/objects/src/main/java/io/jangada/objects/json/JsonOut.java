@@ -76,7 +76,7 @@ public final class JsonOut {
                     .setStreamReadConstraints(StreamReadConstraints.builder()
                             .maxStringLength(Integer.MAX_VALUE)
                             .build());
-        } catch (NoClassDefFoundError e) {
+        } catch (LinkageError e) {
             return new JsonFactory(); // Jackson 2.14 has no limits.
         }
     }
