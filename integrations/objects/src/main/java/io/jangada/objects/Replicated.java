@@ -51,7 +51,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All methods are thread-safe. Futures complete on a small pool of threads, so a dependent action never blocks the
  * node. They fail with a {@link CommandFailedException}, a {@link ResultLostException} or an
- * {@link io.jangada.api.error.RaftException}.
+ * {@link io.jangada.api.error.RaftException}. Those threads and the listeners have the context class loader of the
+ * thread that has started the member.
  *
  * @param <S> the state
  */
@@ -62,14 +63,15 @@ public final class Replicated<S> implements AutoCloseable {
     private static final int SNAPSHOT_WAIT_SECONDS = 15;
 
     private final ObjectMember<S> member;
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final ExecutorService listenerThread = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "jangada-events");
         thread.setDaemon(true);
-        return thread;
+        return withLoader(thread);
     });
     private final ForkJoinPool callbacks = new ForkJoinPool(
             Math.max(MIN_CALLBACK_THREADS, Runtime.getRuntime().availableProcessors()),
-            ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+            pool -> withLoader(ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool)),
             null,
             true);
     private final Thread atExit = new Thread(this::takeLastSnapshot, "jangada-last-snapshot");
@@ -115,6 +117,12 @@ public final class Replicated<S> implements AutoCloseable {
     /** Returns the node, for its status, metrics and backups. */
     public RaftNode<?> node() {
         return member.node;
+    }
+
+    /** A thread of a pool has the system class loader or an inherited one, which may not find the application. */
+    private <T extends Thread> T withLoader(T thread) {
+        thread.setContextClassLoader(loader);
+        return thread;
     }
 
     private void complete(Runnable task) {
@@ -277,6 +285,7 @@ public final class Replicated<S> implements AutoCloseable {
          */
         public Replicated<S> start() throws IOException {
             ObjectMachine<S> machine = new ObjectMachine<>(model());
+            machine.model.jdkDataWarning().ifPresent(LOG::warn);
             Jangada<SessionReply<byte[]>> node = Jangada.builder(machine.sessions);
             nodeSettings.accept(node);
             Replicated<S> started = new Replicated<>(node.start(), machine, options, listeners);
