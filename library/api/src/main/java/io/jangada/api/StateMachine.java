@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link #freesSpace} can be called by any thread. Use {@link RaftNode#read} to query the state.
  *   <li><strong>Storage</strong>: a state machine in memory implements {@link #snapshot} and {@link #restore}, or the
  *       node applies the whole log at each start. A durable one also implements {@link #lastApplied}.
+ *   <li><strong>Wrappers</strong>: extend {@link ForwardingStateMachine}.
  * </ul>
  *
  * @param <R> the result of a command, which {@link RaftNode#propose} returns
@@ -80,8 +81,10 @@ public interface StateMachine<R extends @Nullable Object> {
      * Checks a command before this node passes it to the log. Any exception rejects only this command, with a
      * {@link io.jangada.api.error.CommandRejectedException}. The default accepts all commands.
      *
-     * <p>Called by the proposing thread, for any bytes, and with an empty array at the start. It must be fast and
-     * thread-safe, and must not modify the array. Check only the command: the state can change before it is applied.
+     * <p>Called by the proposing thread, for any bytes. At the start, the node calls it with a single zero byte to
+     * detect sessions, and can call it with commands of its log; an exception then rejects no proposal. It must be fast
+     * and thread-safe, and must not modify the array. Check only the command: the state can change before it is
+     * applied.
      */
     default void validateProposal(byte[] command) throws Exception {}
 

@@ -25,6 +25,7 @@ import java.io.InputStream;
 import java.lang.reflect.GenericDeclaration;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -162,6 +165,59 @@ class SessionMistakesTest {
         node.propose(SessionCommand.open(SessionCommand.MAX_NOW_MILLIS)).join();
 
         assertThat(session.submit(bytes("a")).join()).isEqualTo("a");
+    }
+
+    /** Returns sessions inside a wrapper through which no argument, result or exception shows them. */
+    private static StateMachine<String> converted() {
+        var sessions = wrap(new Text());
+        return (index, term, command) ->
+                sessions.apply(index, term, command) instanceof SessionReply.Done<String> done ? done.result() : "";
+    }
+
+    @Test
+    void aWrapperThatConvertsTheResultsKeepsItsSessions() throws IOException {
+        RaftNode<String> node = nodes.restart(converted());
+        long id = node.proposeForPosition(SessionCommand.open(System.currentTimeMillis()))
+                .join()
+                .position()
+                .index();
+        node.propose(SessionCommand.open(SessionCommand.MAX_NOW_MILLIS)).join();
+        assertThat(node.propose(SessionCommand.of(id, 1, 0, 0, bytes("a"))).join())
+                .isEqualTo("a");
+
+        node = nodes.restart(converted());
+        assertThat(node.propose(SessionCommand.of(id, 2, 1, 0, bytes("b"))).join())
+                .isEqualTo("ab");
+    }
+
+    @Test
+    void theFirstExecutedCommandRecordsTheSessions() throws IOException {
+        Path mark = nodes.folder.resolve("n1/SESSIONS");
+        open(nodes.restart(wrap(new Text())));
+        nodes.close();
+        assertThat(mark).doesNotExist();
+
+        open(nodes.restart(wrap(new Text()))).submit(bytes("a")).join();
+        nodes.close();
+        assertThat(mark).exists();
+
+        // Releases up to 0.6.0 leave such a folder.
+        Files.delete(mark);
+        assertThat(open(nodes.restart(wrap(new Text()))).submit(bytes("b")).join())
+                .isEqualTo("ab");
+        nodes.close();
+        assertThat(mark).exists();
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void aCopiedFolderWithSessionsBecomesPrivate() throws IOException {
+        open(nodes.restart(wrap(new Text()))).submit(bytes("a")).join();
+        Path folder = nodes.folder.resolve("n1");
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        nodes.restart(wrap(new Text()));
+        assertThat(Files.getPosixFilePermissions(folder)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
 
     private static Text blockedUntil(CompletableFuture<?> released) {

@@ -78,6 +78,24 @@ class SnapshotMistakesTest {
     }
 
     @Test
+    void theActionRunsAtOnceInTheDataFolder() throws IOException {
+        Path data = nodes.folder.toRealPath().resolve("n1");
+        Text text = new Text();
+        text.snapshots = () -> {
+            synchronized (text) {
+                return Optional.of(SnapshotFolder.write(folder -> {
+                    assertThat(Thread.holdsLock(text)).isTrue();
+                    assertThat(folder).startsWith(data);
+                }));
+            }
+        };
+        RaftNode<String> node = nodes.restart(text);
+        node.propose(bytes("a")).join();
+
+        assertThat(node.takeSnapshot().join().inFiles()).isTrue();
+    }
+
+    @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void aLinkedFolderIsCopiedAndACircularLinkFails() throws IOException {
         Path live = Files.writeString(nodes.folder.resolve("live"), "old");

@@ -299,7 +299,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         if (failure != null) {
             return writer.failed(failure.toException());
         }
-        CompletableFuture<SnapshotMeta> taken = applier.trigger.request(callbacks);
+        CompletableFuture<SnapshotMeta> taken = applier.takeSnapshot(callbacks);
         lifecycle.requestQueued();
         return taken;
     }
@@ -327,7 +327,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
 
     /** Adds to the system property {@code jangada.skipEntries} for this node. Call it before the start. */
     public void skipEntries(String codes) {
-        applier.skips.add(codes);
+        applier.skipEntries(codes);
     }
 
     @Override

@@ -7,9 +7,8 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.apply.EntrySkips;
-import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.StateRestorer;
 import io.jangada.node.apply.Stores;
@@ -87,14 +86,13 @@ final class NodeWiring<R extends @Nullable Object> {
         ComparisonBudget budget = host == null ? new ComparisonBudget() : host.budget();
         this.background = new BackgroundWorker(stores.log(), ports.snapshots(), inbox, observers, meters);
         FolderMarks marks = new FolderMarks(setup == null ? null : setup.folder(), background::submit, inbox);
-        var shared = new ReplicaChecks.Parts(inbox, ports.snapshots(), observers, callbacks, budget, marks, clock);
-        this.checks = new ReplicaChecks(raft, config::current, digests, shared, seed);
-        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
-        SnapshotTrigger trigger =
-                new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
+        SnapshotMeta newest = start.recovered().snapshot();
+        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests, newest);
         Journal journal = new Journal(ports.storage(), inbox, meters, clock);
-        EntrySkips skips = new EntrySkips(initial.group(), stores, checks.skips, marks);
-        this.applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters, skips);
+        var used = new Applier.Parts(stores, marks, digests, snapshots, meters);
+        this.applier = new Applier<>(initial, stateMachine, start, membership, inbox, used);
+        var shared = new ReplicaChecks.Parts(inbox, ports.snapshots(), observers, callbacks, budget, marks, clock);
+        this.checks = new ReplicaChecks(raft, config::current, digests, applier.skipSurvey(), shared, seed);
 
         OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);
         EffectExecutor<R> executor =

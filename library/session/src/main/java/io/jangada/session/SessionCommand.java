@@ -1,6 +1,9 @@
 package io.jangada.session;
 
+import io.jangada.api.internal.SessionFormat;
+import io.jangada.api.internal.SessionFormat.Kind;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * A command for a {@link SessionStateMachine}, with its encoding. {@link Session} creates these commands. Use this
@@ -34,10 +37,10 @@ public sealed interface SessionCommand {
      * The largest valid clock value: the last millisecond of the year 9999. A larger one would expire all sessions,
      * also in the future, because log time never decreases.
      */
-    long MAX_NOW_MILLIS = 253_402_300_799_999L;
+    long MAX_NOW_MILLIS = SessionFormat.MAX_NOW_MILLIS;
 
     /** The number of bytes before the payload of {@link Execute}. */
-    int EXECUTE_HEADER_BYTES = 38;
+    int EXECUTE_HEADER_BYTES = SessionFormat.EXECUTE_HEADER_BYTES;
 
     /** Returns the client's clock when it sent the command, in milliseconds since 1970. */
     long nowMillis();
@@ -108,8 +111,8 @@ public sealed interface SessionCommand {
      * @throws IllegalArgumentException if the clock value is out of range
      */
     static byte[] open(long nowMillis) {
-        byte[] bytes = new byte[SessionCommandKind.OPEN.minBytes()];
-        begin(bytes, SessionCommandKind.OPEN, nowMillis);
+        byte[] bytes = new byte[Kind.OPEN.minBytes()];
+        begin(bytes, Kind.OPEN, nowMillis);
         return bytes;
     }
 
@@ -122,7 +125,7 @@ public sealed interface SessionCommand {
         requireAtLeast("sequence", sequence, 1);
         requireAcknowledged(acknowledged, sequence);
         byte[] bytes = new byte[Math.addExact(EXECUTE_HEADER_BYTES, payload.length)];
-        begin(bytes, SessionCommandKind.EXECUTE, nowMillis)
+        begin(bytes, Kind.EXECUTE, nowMillis)
                 .putLong(requireSession(sessionId))
                 .putLong(sequence)
                 .putLong(acknowledged)
@@ -137,8 +140,8 @@ public sealed interface SessionCommand {
      * @throws IllegalArgumentException if a number is out of range
      */
     static byte[] keepAlive(long sessionId, long acknowledged, long nowMillis) {
-        byte[] bytes = new byte[SessionCommandKind.KEEP_ALIVE.minBytes()];
-        begin(bytes, SessionCommandKind.KEEP_ALIVE, nowMillis)
+        byte[] bytes = new byte[Kind.KEEP_ALIVE.minBytes()];
+        begin(bytes, Kind.KEEP_ALIVE, nowMillis)
                 .putLong(requireSession(sessionId))
                 .putLong(requireAtLeast("acknowledged", acknowledged, 0));
         return bytes;
@@ -150,15 +153,15 @@ public sealed interface SessionCommand {
      * @throws IllegalArgumentException if a number is out of range
      */
     static byte[] close(long sessionId, long nowMillis) {
-        byte[] bytes = new byte[SessionCommandKind.CLOSE.minBytes()];
-        begin(bytes, SessionCommandKind.CLOSE, nowMillis).putLong(requireSession(sessionId));
+        byte[] bytes = new byte[Kind.CLOSE.minBytes()];
+        begin(bytes, Kind.CLOSE, nowMillis).putLong(requireSession(sessionId));
         return bytes;
     }
 
     /** Returns the bytes of {@link SetLimits}. Propose them to a node; no session is needed. */
     static byte[] setLimits(SessionLimits limits, long nowMillis) {
-        byte[] bytes = new byte[SessionCommandKind.SET_LIMITS.minBytes()];
-        LimitsCodec.put(limits, begin(bytes, SessionCommandKind.SET_LIMITS, nowMillis));
+        byte[] bytes = new byte[Kind.SET_LIMITS.minBytes()];
+        LimitsCodec.put(limits, begin(bytes, Kind.SET_LIMITS, nowMillis));
         return bytes;
     }
 
@@ -169,7 +172,24 @@ public sealed interface SessionCommand {
      *     on all nodes
      */
     static SessionCommand decode(byte[] command) throws SessionFormatException {
-        return SessionCommandDecoder.decode(command);
+        ByteBuffer bytes = ByteBuffer.wrap(command);
+        SessionFormat.Header header;
+        try {
+            header = SessionFormat.read(bytes);
+        } catch (IllegalArgumentException e) {
+            throw new SessionFormatException(String.valueOf(e.getMessage()));
+        }
+        long nowMillis = header.nowMillis();
+        return switch (header.kind()) {
+            case OPEN -> new Open(nowMillis);
+            case EXECUTE -> {
+                byte[] payload = Arrays.copyOfRange(command, EXECUTE_HEADER_BYTES, command.length);
+                yield new Execute(nowMillis, header.sessionId(), header.sequence(), header.acknowledged(), payload);
+            }
+            case KEEP_ALIVE -> new KeepAlive(nowMillis, header.sessionId(), header.acknowledged());
+            case CLOSE -> new Close(nowMillis, header.sessionId());
+            case SET_LIMITS -> new SetLimits(nowMillis, LimitsCodec.get(bytes));
+        };
     }
 
     /**
@@ -179,7 +199,7 @@ public sealed interface SessionCommand {
      * @throws IllegalArgumentException if the clock value is out of range
      */
     static void setClock(byte[] command, long nowMillis) {
-        ByteBuffer.wrap(command).putLong(2, requireClock(nowMillis));
+        ByteBuffer.wrap(command).putLong(SessionFormat.CLOCK_OFFSET, requireClock(nowMillis));
     }
 
     private static long requireClock(long nowMillis) {
@@ -190,9 +210,9 @@ public sealed interface SessionCommand {
         return nowMillis;
     }
 
-    private static ByteBuffer begin(byte[] bytes, SessionCommandKind kind, long nowMillis) {
+    private static ByteBuffer begin(byte[] bytes, Kind kind, long nowMillis) {
         return ByteBuffer.wrap(bytes)
-                .put(SessionCommandKind.VERSION)
+                .put(SessionFormat.VERSION)
                 .put(kind.code())
                 .putLong(requireClock(nowMillis));
     }

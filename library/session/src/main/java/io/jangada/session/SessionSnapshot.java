@@ -2,7 +2,7 @@ package io.jangada.session;
 
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
-import io.jangada.api.internal.SessionCalls;
+import io.jangada.api.internal.SessionFormat;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -42,7 +42,7 @@ import java.util.List;
  * {@link #TABLE_FILE}. Other snapshots are always streams, because releases before 0.3.0 read only those.
  */
 final class SessionSnapshot implements StateSnapshot {
-    static final int MAGIC = SessionCalls.TABLE_MAGIC;
+    static final int MAGIC = SessionFormat.TABLE_MAGIC;
     static final byte VERSION = 1;
     static final String TABLE_FILE = "jangada-sessions";
 

@@ -5,7 +5,7 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.FolderState;
 import io.jangada.api.internal.NoSessionException;
-import io.jangada.api.internal.SessionCalls;
+import io.jangada.api.internal.SessionListener;
 import io.jangada.core.model.Membership;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -132,7 +132,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
         try {
             decoded = SessionCommand.decode(command);
         } catch (SessionFormatException e) {
-            throw new NoSessionException(e, SessionCommandDecoder::limitClock);
+            throw new NoSessionException(e);
         }
         if (decoded instanceof SessionCommand.Execute execute) {
             inner.validateProposal(execute.payload());
@@ -155,7 +155,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
         long expiryMillis = table.size() == 0
                 ? 0
                 : logTimeMillis() + Math.min(limits().timeToLiveMillis(), Long.MAX_VALUE - logTimeMillis());
-        SessionCalls.announce(SessionCommandDecoder::limitClock, logTimeMillis(), expiryMillis);
+        SessionListener.Current.get().timeChanged(logTimeMillis(), expiryMillis);
     }
 
     private SessionReply<R> decodeAndApply(long index, long term, byte[] command) {
@@ -164,7 +164,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
             decoded = SessionCommand.decode(command);
         } catch (SessionFormatException e) {
             // Releases up to 0.5.0 have logged such commands, and their members continue.
-            SessionCalls.count(false);
+            SessionListener.Current.get().refused();
             return new SessionReply.Refused<>(SessionReply.Reason.MALFORMED, String.valueOf(e.getMessage()));
         }
         table.advanceTo(decoded.nowMillis());
@@ -227,7 +227,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
         }
         R result = inner.apply(index, term, command.payload());
         table.store(command.sessionId(), session, command.sequence(), StoredResults.encode(codec, result));
-        SessionCalls.count(true);
+        SessionListener.Current.get().executed();
         return new SessionReply.Done<>(result, false);
     }
 

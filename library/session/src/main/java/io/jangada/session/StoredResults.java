@@ -2,7 +2,7 @@ package io.jangada.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.internal.SessionCalls;
+import io.jangada.api.internal.SessionListener;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -26,7 +26,7 @@ final class StoredResults {
             if (result == null) {
                 return NULL;
             }
-            SessionCalls.codecFailed(e);
+            SessionListener.Current.get().codecFailed(e);
             return LOST;
         }
     }
@@ -41,7 +41,7 @@ final class StoredResults {
             R none = Collections.<R>singletonList(null).get(0);
             return new SessionReply.Done<>(Arrays.equals(stored, NULL) ? none : codec.decode(stored), true);
         } catch (Throwable e) {
-            SessionCalls.codecFailed(e);
+            SessionListener.Current.get().codecFailed(e);
             return lost("ResultCodec.decode threw " + e);
         }
     }

@@ -1,11 +1,6 @@
 package io.jangada.api.internal;
 
-import java.util.function.ObjLongConsumer;
-
-/**
- * The rejection of a command without a session by a state machine with sessions. It also shows a node that its state
- * machine has sessions, even inside a wrapper of the user.
- */
+/** The rejection of a command without a session by a state machine with sessions. */
 public final class NoSessionException extends IllegalArgumentException {
     /** The remedy for data that was written without sessions. */
     public static final String MIGRATION = "Run the previous program without sessions, which still has all data, and"
@@ -14,11 +9,7 @@ public final class NoSessionException extends IllegalArgumentException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Lowers the clock value of a session command to a limit. Leaves other bytes unchanged. */
-    public final transient ObjLongConsumer<byte[]> clockLimiter;
-
-    public NoSessionException(Throwable cause, ObjLongConsumer<byte[]> clockLimiter) {
+    public NoSessionException(Throwable cause) {
         super("The state machine has sessions, so submit commands through a Session. " + cause.getMessage(), cause);
-        this.clockLimiter = clockLimiter;
     }
 }

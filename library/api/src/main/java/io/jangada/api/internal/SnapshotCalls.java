@@ -9,7 +9,9 @@ import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,8 +20,10 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The calls that pass snapshots between a state machine and a store. During a call, the thread knows this object, so
- * that {@link FolderState} finds the folder of the node through any wrapper of the state machine.
+ * The calls that pass snapshots between a state machine and a store.
+ *
+ * <p>The thread holds this object during a call. {@code SnapshotFolder.write} is static, has no argument from the node,
+ * and must run its action at once in the node's data folder, so {@link FolderState} has no other way to find it.
  *
  * @param home the parent of temporary folders
  * @param shares see {@link StateMachine#sharesSnapshotFiles}
@@ -59,16 +63,19 @@ public record SnapshotCalls(Path home, boolean shares) {
         }
     }
 
-    /** Passes a snapshot of the store to the state machine. */
-    public static void restore(StateMachine<?> machine, SnapshotStore store, SnapshotMeta at) throws IOException {
+    /** Passes a snapshot of the store to the state machine. Returns the first four bytes of a stream, or else 0. */
+    public static int restore(StateMachine<?> machine, SnapshotStore store, SnapshotMeta at) throws IOException {
         if (at.inFiles()) {
             try (SnapshotStore.HeldFiles state = store.openFiles(at)) {
                 restoreFiles(machine, store, at.index(), at.term(), state.files());
+                return 0;
             }
-        } else {
-            try (InputStream state = SessionCalls.watch(store.open(at))) {
-                machine.restore(at.index(), at.term(), state);
-            }
+        }
+        try (PushbackInputStream state = new PushbackInputStream(store.open(at), Integer.BYTES)) {
+            byte[] magic = state.readNBytes(Integer.BYTES);
+            state.unread(magic);
+            machine.restore(at.index(), at.term(), state);
+            return magic.length < Integer.BYTES ? 0 : ByteBuffer.wrap(magic).getInt();
         }
     }
 

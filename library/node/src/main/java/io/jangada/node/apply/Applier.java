@@ -4,111 +4,101 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.core.model.Entry;
-import io.jangada.core.model.EntryType;
-import io.jangada.core.model.Invariants;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Event;
+import io.jangada.node.NodeConfig;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.compare.FolderMarks;
 import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.compare.SkipSurvey;
+import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.disk.UnreadableEntryException;
 import io.jangada.node.memory.GroupMemory;
-import io.jangada.node.observe.ApplyTimer;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestErrors;
+import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.Outbox;
 import io.jangada.node.thread.SignalledWorker;
 import io.jangada.node.thread.UserCalls;
-import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The worker of the state machine. Applies committed entries in order, restores snapshots, and runs queries.
- *
- * <p>Entries are applied in batches. After each batch, {@link WaitingRequests} delivers the results and runs the reads,
- * and {@link SnapshotTrigger} may take a snapshot.
+ * The worker of the state machine, and the interface of this package for the other threads. It queues committed
+ * entries, snapshots and reads for the {@link ApplyCursor}, and fails the requests that its {@link ApplyMode} delays.
  *
  * @param <R> the result of a command
  */
 public final class Applier<R> extends SignalledWorker {
-    private static final int BATCH_ENTRIES = 1024;
-    /** A state machine can keep all commands of a batch in memory. */
-    private static final int BATCH_BYTES = 1 << 20;
+    /** The parts of a node that the applier uses. */
+    public record Parts(Stores stores, FolderMarks marks, LocalDigests digests, SnapshotWorker writer, Meters meters) {}
 
-    private static final int READ_BYTES = 1 << 20;
-
-    public final EntrySkips skips;
-    public final CommandChecks commands;
-    public final SnapshotTrigger trigger;
-    final MachineCalls<R> machine;
-    private final Stores ports;
-    private final Inbox<R> inbox;
-    private final LocalDigests digests;
-    private final StateRestorer restorer;
     private final UserCalls calls = new UserCalls();
     private final ApplyQueue<R> queue = new ApplyQueue<>();
-    private final Deque<ApplyQueue.Commit<R>> commits = new ArrayDeque<>(1);
-    private final WaitingRequests<R> requests;
-    private final ApplyTimer timer;
     private final AtomicLong entryBytes = new AtomicLong();
-
-    /** The last entry that was passed to the state machine. */
-    private long lastIndex;
-
-    private long lastTerm;
-    private long batchBytes;
-    /** The last entry whose effects are visible: its batch is complete. */
-    private volatile long appliedIndex;
-
-    private volatile @Nullable UnreadableEntryException unreadable;
-    private @Nullable Failure failure;
+    private final Stores ports;
+    private final Inbox<R> inbox;
+    private final SkipSurvey survey;
+    private final EntrySkips skips;
+    private final SessionChecks sessions;
+    private final OverdueSnapshot overdue;
+    private final SnapshotTrigger trigger;
+    private final WaitingRequests<R> requests;
+    private final StateRestorer restorer;
+    private final MachineCalls<R> machine;
+    private final ApplyCursor<R> cursor;
+    private volatile @Nullable Failure failure;
 
     public Applier(
+            NodeConfig config,
             StateMachine<R> stateMachine,
-            Stores ports,
-            Inbox<R> inbox,
-            SnapshotTrigger trigger,
             StartState start,
-            Meters meters,
-            EntrySkips skips) {
+            MembershipAt startMembership,
+            Inbox<R> inbox,
+            Parts parts) {
         super("apply");
-        this.skips = skips;
-        skips.resume(start);
-        skips.survey.connect(this::appliedIndex, this::wake);
-        this.commands = new CommandChecks(stateMachine, ports.storage(), start, inbox, skips.marks);
-        this.ports = ports;
+        SnapshotWorker writer = parts.writer();
+        this.ports = parts.stores();
         this.inbox = inbox;
-        this.trigger = trigger;
-        this.digests = trigger.digests();
-        digests.loaded(start.recovered().applied());
-        this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, meters);
+        this.survey = new SkipSurvey(config.raft().self(), inbox, this::appliedIndex, this::wake);
+        this.skips = new EntrySkips(config, ports, start, survey, parts.marks());
+        this.sessions = new SessionChecks(stateMachine, ports.storage(), start, inbox, parts.marks());
+        this.overdue = new OverdueSnapshot(ports.snapshots(), writer, parts.meters());
+        this.trigger = new SnapshotTrigger(
+                stateMachine,
+                ports.snapshots(),
+                config.snapshots(),
+                writer,
+                startMembership,
+                start,
+                skips,
+                overdue,
+                this::wake);
+        this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, parts.meters());
         this.restorer = new StateRestorer(stateMachine, ports, calls, trigger);
-        this.machine = new MachineCalls<>(stateMachine, calls, requests, restorer, skips, commands);
-        this.timer = new ApplyTimer(meters);
-        this.lastIndex = start.stateMachineIndex();
-        this.appliedIndex = start.stateMachineIndex();
-        trigger.onWork(this::wake);
-        trigger.mayBeSkipped = skips::mayBeSkipped;
+        this.machine =
+                new MachineCalls<>(stateMachine, calls, requests, restorer, skips, sessions, trigger, writer.batches());
+        this.cursor = new ApplyCursor<>(
+                machine, restorer, skips, sessions, trigger, requests, calls, inbox, entryBytes, parts, start);
         SnapshotMeta restore = start.restore();
         if (restore != null) {
             queue.add(new ApplyQueue.Install<>(restore));
         }
-        if (start.recovered().applied() > (restore == null ? lastIndex : restore.index())) {
+        if (start.recovered().applied() > (restore == null ? start.stateMachineIndex() : restore.index())) {
             queue.add(new ApplyQueue.Commit<>(start.recovered().applied(), List.of(), List.of()));
         }
     }
 
     /** Returns the index of the last entry whose effects a read can see. Thread-safe. */
     public long appliedIndex() {
-        return appliedIndex;
+        return cursor.appliedIndex();
     }
 
     /**
@@ -116,7 +106,7 @@ public final class Applier<R> extends SignalledWorker {
      * the result includes its restored timers. Thread-safe.
      */
     public long nextTimerMillis() {
-        return machine.nextTimerMillis;
+        return machine.nextTimerMillis();
     }
 
     /** Returns the size of the entries that are queued in memory. Thread-safe. */
@@ -146,7 +136,7 @@ public final class Applier<R> extends SignalledWorker {
 
     /** Returns the entry for which this worker waits, or null. Thread-safe. */
     public @Nullable UnreadableEntryException unreadable() {
-        return unreadable;
+        return cursor.unreadable();
     }
 
     /** Fails the requests that wait for a call into user code, because the node is closed. Thread-safe. */
@@ -157,6 +147,55 @@ public final class Applier<R> extends SignalledWorker {
     /** Returns the calls into the state machine, queries and callbacks. */
     public UserCalls calls() {
         return calls;
+    }
+
+    /** Returns whether this worker has stopped after an exception. Thread-safe. */
+    public boolean hasFailed() {
+        return failure != null;
+    }
+
+    /** Returns the reason why the state machine rejects a proposal, or null. Thread-safe. */
+    public @Nullable RaftException rejection(byte[] command) {
+        return machine.rejection(command);
+    }
+
+    public SessionChecks sessions() {
+        return sessions;
+    }
+
+    /** Returns the part of a skip that the loop runs. */
+    public SkipSurvey skipSurvey() {
+        return survey;
+    }
+
+    /** See {@link EntrySkips#add}. */
+    public void skipEntries(String codes) {
+        skips.add(codes);
+    }
+
+    /** Requests a snapshot. The callbacks of the future run on a thread of a worker. Thread-safe. */
+    public CompletableFuture<SnapshotMeta> takeSnapshot() {
+        return takeSnapshot(new CallbackExecutor(null));
+    }
+
+    /** See {@link SnapshotTrigger#request}. Thread-safe. */
+    public CompletableFuture<SnapshotMeta> takeSnapshot(CallbackExecutor callbacks) {
+        return trigger.request(callbacks);
+    }
+
+    /** Thread-safe. */
+    public void setSnapshotPolicy(SnapshotPolicy policy) {
+        trigger.setPolicy(policy);
+    }
+
+    /** See {@link SnapshotTrigger#shrinkLog}. Thread-safe. */
+    public void shrinkLog() {
+        trigger.shrinkLog();
+    }
+
+    /** Fails the waiting requests for a snapshot, because the node is closed. Thread-safe. */
+    public void failSnapshotRequests() {
+        trigger.failAll(RequestErrors::closed);
     }
 
     /** Queues committed entries. See {@link ApplyQueue.Commit}. */
@@ -203,276 +242,44 @@ public final class Applier<R> extends SignalledWorker {
             return Long.MAX_VALUE;
         }
         try {
-            trigger.overdue.check(appliedIndex, nowNanos);
+            overdue.check(cursor.appliedIndex(), nowNanos);
             for (ApplyQueue.Work<R> work = queue.next(); work != null; work = queue.next()) {
                 requests.addFrom(work);
-                if (work instanceof ApplyQueue.Commit<R> commit) {
-                    commits.add(commit);
-                } else if (work instanceof ApplyQueue.Install<R> install) {
-                    restore(install.snapshot());
-                }
-                applyCommits();
+                cursor.advance(work);
             }
-            applyCommits(); // A wait before a skipped command can end without new entries.
-            retryUnreadable();
-            if (restorer.isOpen() && unreadable == null) {
-                runTrial();
-            }
-            endBatch();
+            cursor.finishStep();
             inbox.memory().update();
-            trigger.overdue.check(appliedIndex, nowNanos);
-            if (skips.isOpen() || commands.isInDoubt() || unreadable != null) {
-                return waitForEntries(nowNanos);
-            }
-            if (restorer.isTentative()) {
-                return requests.failOverdueReads(restorer.deadlineNanos());
-            }
-            return restorer.isOpen() ? restorer.deadlineNanos() : trigger.deadlineNanos();
+            overdue.check(cursor.appliedIndex(), nowNanos);
+            ApplyMode mode = cursor.mode();
+            return mode == ApplyMode.NORMAL ? trigger.deadlineNanos() : failDelayed(mode, nowNanos);
         } catch (UserCalls.AbandonedException e) {
             failAll(RequestErrors::closed);
         } catch (Throwable e) {
-            String what = machine.describeFailure(e, lastIndex + 1);
-            failure = new Failure(what, e);
-            skips.stopped = true;
+            String what = machine.describeFailure(e, cursor.nextIndex());
+            Failure stopped = new Failure(what, e);
+            failure = stopped;
             inbox.failed(what, e);
-            failAll(failure::toException);
+            failAll(stopped::toException);
         }
         return Long.MAX_VALUE;
     }
 
-    private long waitForEntries(long nowNanos) {
-        String why = skips.isOpen()
-                ? "this node waits until its group skips an entry; see its log"
-                : unreadable != null ? "this node cannot read an entry; see its log" : "this node catches up";
-        if (commands.isInDoubt()) {
-            commands.resolveDoubt(requests.hasCaughtUp(appliedIndex), nowNanos);
+    /** Fails the requests that cannot wait for the end of this mode. Returns the time of the next step. */
+    private long failDelayed(ApplyMode mode, long nowNanos) {
+        if (sessions.isInDoubt()) {
+            sessions.resolveDoubt(requests.hasCaughtUp(cursor.appliedIndex()), nowNanos);
         }
-        trigger.failAll(() -> new SnapshotFailedException(why, null));
-        return requests.failOverdue(why, nowNanos);
+        trigger.failAll(() -> new SnapshotFailedException(mode.reason(), null));
+        return switch (mode) {
+            case RESTORE -> Long.MAX_VALUE;
+            case TRIAL -> requests.failOverdueReads(restorer.deadlineNanos());
+            default -> requests.failOverdue(mode.reason(), nowNanos);
+        };
     }
 
-    private void applyCommits() throws IOException {
-        try {
-            while (unreadable == null && !commits.isEmpty() && skips.search(commits)) {
-                apply(commits.element());
-                if (!skips.waits()) {
-                    entryBytes.addAndGet(-GroupMemory.weightOf(commits.remove().entries()));
-                }
-            }
-        } catch (UnreadableEntryException e) {
-            unreadable = e;
-            inbox.wake();
-        }
-    }
-
-    /** Continues if the awaited entry is readable, or if a snapshot that the core has committed covers it. */
-    private void retryUnreadable() throws IOException {
-        UnreadableEntryException awaited = unreadable;
-        if (awaited == null) {
-            return;
-        }
-        SnapshotMeta newest = ports.snapshots().newest().orElse(null);
-        if (newest != null
-                && newest.index() >= awaited.index
-                && newest.index() <= commits.getLast().toIndex()) {
-            restore(newest);
-            if (!isWitness()) {
-                // The core has kept the entries, including the damaged one.
-                inbox.event(new Event.SnapshotTaken(newest, newest.index()));
-            }
-        } else if (!ports.log().canRead(awaited.index)) {
-            return;
-        }
-        unreadable = null;
-        inbox.wake();
-        applyCommits();
-    }
-
-    private void runTrial() throws IOException {
-        endBatch();
-        try {
-            restorer.runTrial(lastIndex, lastTerm);
-        } catch (IOException e) {
-            restoreNewer(lastIndex, e);
-        }
-    }
-
-    private void apply(ApplyQueue.Commit<R> commit) throws IOException {
-        rereadMemberships(Math.min(commit.toIndex(), trigger.index()));
-        for (int i = 0; i < commit.entries().size(); i++) {
-            Entry entry = commit.entries().get(i);
-            // Earlier entries may have left the memory before these were taken.
-            applyFromDisk(entry.index() - 1);
-            apply(entry);
-        }
-        applyFromDisk(commit.toIndex());
-        failReplaced();
-    }
-
-    /**
-     * Reads the entries again that the state machine had applied before the log was damaged, because they contain the
-     * membership. They are not applied again.
-     */
-    private void rereadMemberships(long toIndex) throws IOException {
-        while (trigger.membershipKnownTo() < toIndex) {
-            List<Entry> entries = ports.log().read(trigger.membershipKnownTo() + 1, toIndex, READ_BYTES);
-            if (entries.isEmpty()) {
-                return; // A snapshot has replaced them.
-            }
-            for (Entry entry : entries) {
-                trigger.reread(entry);
-                if (entry.index() == lastIndex && LoggedBackup.isPiece(entry)) {
-                    // The state is that of a trial. The start could not see that, because the log had lost this entry.
-                    lastIndex = 0;
-                    restore(StateRestorer.wayBackAfterCrash(ports.snapshots()));
-                }
-            }
-        }
-    }
-
-    private void applyFromDisk(long toIndex) throws IOException {
-        while (lastIndex < toIndex && !skips.waits()) {
-            List<Entry> entries = ports.log().read(lastIndex + 1, toIndex, READ_BYTES);
-            if (entries.isEmpty()) {
-                // A snapshot from a leader resets the log, possibly before this worker has read the committed entries.
-                Optional<SnapshotMeta> newest = ports.snapshots().newest();
-                if (newest.isEmpty() || newest.get().index() <= lastIndex) {
-                    throw Invariants.violated(
-                            "committed entry " + (lastIndex + 1) + " is neither in the log nor in a snapshot");
-                }
-                restore(newest.get());
-            }
-            for (Entry entry : entries) {
-                apply(entry);
-            }
-        }
-    }
-
-    private void apply(Entry entry) throws IOException {
-        if (entry.index() <= lastIndex) {
-            return; // A restored snapshot contains it.
-        }
-        if (mustWait(entry)) {
-            return;
-        }
-        if (entry.index() != lastIndex + 1) {
-            throw Invariants.violated("entry " + entry + " follows applied entry " + lastIndex);
-        }
-        if (entry.type() == EntryType.RESTORE && !restorer.isOpen()) {
-            endBatch();
-        }
-        if (lastIndex == appliedIndex) {
-            timer.batchStarts();
-            batchBytes = 0;
-        }
-        batchBytes += entry.payload().length;
-        try {
-            machine.apply(entry);
-        } catch (IOException e) {
-            restoreNewer(lastIndex, e);
-            return;
-        }
-        lastIndex = entry.index();
-        lastTerm = entry.term();
-        trigger.applied(entry);
-        failReplaced();
-        if (!skips.isOpen() && digests.applied(entry)) {
-            endBatch();
-            digests.take(entry, calls);
-        } else if (lastIndex - appliedIndex >= BATCH_ENTRIES
-                || batchBytes >= BATCH_BYTES
-                || requests.isDeliveryDue()
-                || skips.isolates(lastIndex)) {
-            endBatch();
-        }
-    }
-
-    private boolean mustWait(Entry entry) {
-        if (!skips.waits() && !isWitness() && skips.needsRecord(entry)) {
-            endBatch();
-            skips.waitAt(entry);
-        }
-        return skips.waits();
-    }
-
-    /** Fails the commands whose index has been applied without a result for them. */
-    private void failReplaced() {
-        if (!machine.holdsCommands()) {
-            requests.failReplaced(lastIndex);
-        }
-    }
-
-    /** Makes the effects of the applied entries visible. */
-    private void endBatch() {
-        machine.applyHeld();
-        if (skips.isOpen()) {
-            return;
-        }
-        boolean restoring = restorer.isOpen();
-        if (lastIndex > appliedIndex) {
-            if (!restoring && !commands.isInDoubt() && machine.endBatch(lastIndex, lastTerm)) {
-                inbox.wake();
-            }
-            skips.failures.applied(lastIndex);
-            failReplaced();
-            commands.reportRefusals(lastIndex);
-            timer.batchEnded(lastIndex - appliedIndex, lastIndex);
-            appliedIndex = lastIndex;
-        }
-        trigger.batches().end();
-        requests.deliverResults();
-        if (commands.isInDoubt() || unreadable != null) {
-            return;
-        }
-        if (!restorer.isTentative()) {
-            digests.probe(calls);
-            requests.runReads(appliedIndex);
-        }
-        if (restoring) {
-            trigger.failAll(() -> new SnapshotFailedException("the group restores a backup; retry after it", null));
-            return;
-        }
-
-        calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
-        try {
-            trigger.batchEnded(appliedIndex, ports.clock());
-        } finally {
-            calls.end();
-        }
-    }
-
-    private void restore(SnapshotMeta snapshot) throws IOException {
-        if (snapshot.index() <= lastIndex) {
-            trigger.restored(snapshot);
-            return;
-        }
-        skips.reset();
-        endBatch();
-        long startNanos = ports.clock().nanoTime();
-        try {
-            machine.restore(snapshot);
-        } catch (IOException e) {
-            restoreNewer(snapshot.index(), e);
-            return;
-        }
-        timer.restored(snapshot.sizeBytes(), startNanos);
-        digests.loaded(snapshot.index());
-        commands.restored();
-        lastIndex = snapshot.index();
-        appliedIndex = lastIndex;
-        trigger.restored(snapshot);
-        requests.failReplaced(lastIndex);
-    }
-
-    /**
-     * Restores a snapshot after this index if there is one. A leader may have sent it meanwhile, which deletes old
-     * snapshots and the pieces of a backup.
-     */
-    private void restoreNewer(long index, IOException why) throws IOException {
-        restore(ports.snapshots()
-                .newest()
-                .filter(newest -> newest.index() > index)
-                .orElseThrow(() -> why));
+    /** See {@link MachineCalls#blockedIn}. */
+    String blockedIn(UserCalls.Call call) {
+        return machine.blockedIn(call);
     }
 
     /**

@@ -75,7 +75,7 @@ public final class CallWatchdog {
             Seen previous = seen.get(call.thread());
             boolean blocks = previous != null && previous.call().equals(call);
             boolean reports = previous != null && nowNanos - previous.sinceNanos() >= previous.reportAfterNanos();
-            advice = blocks && reports ? applier.machine.blockedIn(call) : "";
+            advice = blocks && reports ? applier.blockedIn(call) : "";
             // The applier waits during a search, so a search in each check would slow it down.
             // Only the second check in a row shows whether one call blocks or many are slow.
             if (blocks || (previous != null && nowNanos - nextSearchNanos >= 0)) {

@@ -5,7 +5,9 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 import io.jangada.api.GroupId;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.node.NodeConfig;
 import io.jangada.node.compare.FolderMarks;
 import io.jangada.node.compare.SkipSurvey;
 import io.jangada.node.disk.LogReads;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *       unless a file in the data folder records the skip. A state machine can store its state in each apply.
  * </ul>
  */
-public final class EntrySkips {
+final class EntrySkips {
     private static final Logger LOG = LoggerFactory.getLogger(EntrySkips.class);
     private static final String PROPERTY = "jangada.skipEntries";
     private static final String FIND = "find";
@@ -51,9 +53,10 @@ public final class EntrySkips {
     private final GroupId group;
     private final LogReads log;
     private final long lastAtStart;
-    final SkipSurvey survey;
-    final FolderMarks marks;
-    final FailedCommands failures;
+    private final NodeId self;
+    private final SkipSurvey survey;
+    private final FolderMarks marks;
+    private final FailedCommands failures;
     private final Set<String> codes = new LinkedHashSet<>();
     /** The indexes of the skipped commands whose records are not applied yet. */
     private final Set<Long> skipped = new HashSet<>();
@@ -66,24 +69,23 @@ public final class EntrySkips {
     /** The index of the latest command that this node tries although the setting names it. */
     private long triedIndex;
 
-    /** True if the applier has stopped. */
-    public volatile boolean stopped;
-
     private long searchedTo;
     private long searchedTerm;
 
-    public EntrySkips(GroupId group, Stores ports, SkipSurvey survey, FolderMarks marks) {
+    EntrySkips(NodeConfig config, Stores ports, StartState start, SkipSurvey survey, FolderMarks marks) {
         this.marks = marks;
         this.failures = new FailedCommands(marks);
-        this.group = group;
+        this.group = config.group();
+        this.self = config.raft().self();
         this.log = ports.log();
         this.lastAtStart = ports.storage().recovered().lastIndex();
         this.survey = survey;
         add(System.getProperty(PROPERTY, ""));
+        resume(start);
     }
 
     /** Continues the skips that the stored state has passed without their records, and deletes the files of others. */
-    void resume(StartState start) {
+    private void resume(StartState start) {
         SnapshotMeta snapshot = start.recovered().snapshot();
         long saved = snapshot == null ? 0 : snapshot.index();
         long stored = start.stateMachineIndex();
@@ -105,7 +107,7 @@ public final class EntrySkips {
     }
 
     /** Adds codes, separated by commas. Call it before the node runs. */
-    public void add(String setting) {
+    void add(String setting) {
         for (String code : setting.split("[,\\s]+")) {
             if (code.matches(FIND + "|[0-9a-f]+-\\d+-\\d+-[0-9a-f]{8}(-[0-9a-f]+)?")) {
                 codes.add(code);
@@ -125,11 +127,25 @@ public final class EntrySkips {
 
     /** Without a data folder, the setting itself records the failure, with the id of this node. */
     private String ownCodeOf(Entry command) {
-        return codeOf(command) + "-" + survey.self;
+        return codeOf(command) + "-" + self;
     }
 
-    /** Records a failure at a command, and returns how to skip it, or how to find it if it is null. Thread-safe. */
-    String failedAt(@Nullable Entry command, Executor writer) {
+    /** Records a failure at a command, and returns how to skip it, or how to find it if it is null. */
+    String failedAt(@Nullable Entry command) {
+        return recordFailure(command, Runnable::run);
+    }
+
+    /** As {@link #failedAt}, for a call that blocks. It does not wait for the disk. Thread-safe. */
+    String blockedAt(@Nullable Entry command) {
+        return recordFailure(command, marks::later);
+    }
+
+    /** See {@link FailedCommands#applied}. */
+    void batchEnded(long index) {
+        failures.applied(index);
+    }
+
+    private String recordFailure(@Nullable Entry command, Executor writer) {
         String option = " restart all members with the Java option -D" + PROPERTY + "=";
         if (command == null) {
             return "To find the command and skip it," + option + settingWith(FIND);

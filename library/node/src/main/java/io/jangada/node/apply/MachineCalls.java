@@ -6,12 +6,16 @@ import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
 import io.jangada.api.Witness;
+import io.jangada.api.error.CommandRejectedException;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.internal.SessionListener;
 import io.jangada.core.membership.Succession;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.node.disk.AppliedBatches;
 import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,14 +45,16 @@ final class MachineCalls<R> {
     private final StateRestorer restorer;
     private final List<Entry> held = new ArrayList<>();
     private final EntrySkips skips;
-    private final CommandChecks checks;
+    private final SessionChecks sessions;
+    private final SnapshotTrigger trigger;
+    private final AppliedBatches batches;
     private @Nullable String failedCall;
     /** The latest command of the current batch, and the number of its commands. */
     private @Nullable Entry lastCommand;
 
     private int batchCommands;
     private boolean timerFails;
-    volatile long nextTimerMillis = Timers.NEVER;
+    private volatile long nextTimerMillis = Timers.NEVER;
 
     MachineCalls(
             StateMachine<R> stateMachine,
@@ -56,8 +62,12 @@ final class MachineCalls<R> {
             WaitingRequests<R> requests,
             StateRestorer restorer,
             EntrySkips skips,
-            CommandChecks checks) {
-        this.checks = checks;
+            SessionChecks sessions,
+            SnapshotTrigger trigger,
+            AppliedBatches batches) {
+        this.sessions = sessions;
+        this.trigger = trigger;
+        this.batches = batches;
         this.skips = skips;
         this.restorer = restorer;
         this.stateMachine = stateMachine;
@@ -69,6 +79,22 @@ final class MachineCalls<R> {
     /** Returns whether there is no state. Thread-safe. */
     boolean isWitness() {
         return stateMachine instanceof Witness;
+    }
+
+    /** Returns the time of the earliest timer after the latest batch. Thread-safe. */
+    long nextTimerMillis() {
+        return nextTimerMillis;
+    }
+
+    /** Calls {@link StateMachine#validateProposal}, and returns its rejection or null. Thread-safe. */
+    @Nullable
+    RaftException rejection(byte[] command) {
+        try {
+            stateMachine.validateProposal(command);
+            return null;
+        } catch (Throwable e) {
+            return new CommandRejectedException("StateMachine.validateProposal rejects the command: " + e, e);
+        }
     }
 
     /** Describes the exception that stops the node, with the remedy. */
@@ -92,7 +118,7 @@ final class MachineCalls<R> {
     String blockedIn(UserCalls.Call call) {
         boolean single = call.what().equals("StateMachine.apply") || batchCommands == 1;
         return call.what().contains("StateMachine.apply")
-                ? " " + skips.failedAt(single ? lastCommand : null, skips.marks.worker) + "."
+                ? " " + skips.blockedAt(single ? lastCommand : null) + "."
                 : "";
     }
 
@@ -109,7 +135,7 @@ final class MachineCalls<R> {
         if (entry.type() == EntryType.COMMAND
                 || entry.type() == EntryType.RESTORE
                 || entry.epochMillis().isPresent()) {
-            restorer.trigger.batches().begin();
+            batches.begin();
         }
         if (entry.type() == EntryType.COMMAND) {
             lastCommand = entry;
@@ -123,7 +149,7 @@ final class MachineCalls<R> {
             applyOther(entry);
         } else if (batching == null) {
             requests.applied(entry, applyCommand(entry));
-            checks.applied(entry);
+            sessions.applied(entry);
         } else {
             held.add(entry);
         }
@@ -131,7 +157,7 @@ final class MachineCalls<R> {
 
     private R applyCommand(Entry entry) {
         calls.begin("StateMachine.apply");
-        checks.sessions.enter();
+        SessionListener.Current.set(sessions);
         try {
             return stateMachine.apply(entry.index(), entry.term(), entry.payload());
         } catch (Throwable e) {
@@ -141,7 +167,7 @@ final class MachineCalls<R> {
                     entry);
             throw e;
         } finally {
-            checks.sessions.exit();
+            SessionListener.Current.clear();
             calls.end();
         }
     }
@@ -157,13 +183,13 @@ final class MachineCalls<R> {
             Entry command = commands.get(next++);
             requests.failReplaced(command.index() - 1);
             requests.applied(command, result);
-            checks.applied(command);
+            sessions.applied(command);
         }
     }
 
     private List<R> applyAll(BatchingStateMachine<R> target, List<Entry> commands) {
         calls.begin("BatchingStateMachine.applyAll");
-        checks.sessions.enter();
+        SessionListener.Current.set(sessions);
         try {
             List<R> results = target.applyAll(commands);
             if (results.size() != commands.size()) {
@@ -178,7 +204,7 @@ final class MachineCalls<R> {
                     commands.size() == 1 ? lastCommand : null);
             throw e;
         } finally {
-            checks.sessions.exit();
+            SessionListener.Current.clear();
             calls.end();
         }
     }
@@ -187,13 +213,13 @@ final class MachineCalls<R> {
         failedCall = "the state machine " + how + ". " + RESTART_FIRST + " The command is committed, so every node"
                 + " applies it, and again at each start. If later versions know the command, upgrade this node."
                 + " Otherwise correct the state machine so that it returns a result for this command, the same on all"
-                + " nodes, and restart all nodes with it. " + skips.failedAt(command, Runnable::run);
+                + " nodes, and restart all nodes with it. " + skips.failedAt(command);
     }
 
     private void applyOther(Entry entry) {
         if (entry.type() == EntryType.MEMBERSHIP) {
             Membership membership = MembershipCodec.decode(entry.payload());
-            if (Succession.follows(membership.identity(), restorer.trigger.identityBefore(entry.index()))) {
+            if (Succession.follows(membership.identity(), trigger.identityBefore(entry.index()))) {
                 call(
                         "StateMachine.groupRecovered",
                         entry,
@@ -219,7 +245,7 @@ final class MachineCalls<R> {
             call.run();
         } catch (Throwable e) {
             failedCall = name + " threw an exception on entry " + entry.index() + ", so the state may be wrong. "
-                    + RESTART_FIRST + " Otherwise correct the state machine. " + skips.failedAt(entry, Runnable::run)
+                    + RESTART_FIRST + " Otherwise correct the state machine. " + skips.failedAt(entry)
                     + (entry.epochMillis().isPresent() ? ". Its timers then run at a later entry" : "");
             throw e;
         } finally {
@@ -239,7 +265,7 @@ final class MachineCalls<R> {
                     + (batchCommands == 0
                             ? ""
                             : ". If it fails again, a command may be the cause. "
-                                    + skips.failedAt(batchCommands == 1 ? lastCommand : null, Runnable::run));
+                                    + skips.failedAt(batchCommands == 1 ? lastCommand : null));
             throw e;
         } finally {
             calls.end();
@@ -269,14 +295,16 @@ final class MachineCalls<R> {
     }
 
     void restore(SnapshotMeta snapshot) throws IOException {
+        int magic = 0;
         if (!isWitness()) {
-            restorer.trigger.batches().begin();
-            checks.sessions.enter();
+            batches.begin();
+            SessionListener.Current.set(sessions);
             try {
-                restorer.restore(snapshot);
+                magic = restorer.restore(snapshot);
             } finally {
-                checks.sessions.exit();
+                SessionListener.Current.clear();
             }
         }
+        sessions.restored(magic);
     }
 }

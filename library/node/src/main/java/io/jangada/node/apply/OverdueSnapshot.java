@@ -5,6 +5,7 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.disk.SnapshotWorker;
+import io.jangada.node.observe.Meters;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,7 @@ final class OverdueSnapshot {
 
     private final SnapshotStore store;
     private final SnapshotWorker writer;
+    private final Meters meters;
     /** The index of the first attempt since the newest snapshot; 0 if there is none. */
     private long dueIndex;
 
@@ -23,9 +25,10 @@ final class OverdueSnapshot {
     private long begunAtNanos;
     private long warningSeconds;
 
-    OverdueSnapshot(SnapshotStore store, SnapshotWorker writer) {
+    OverdueSnapshot(SnapshotStore store, SnapshotWorker writer, Meters meters) {
         this.store = store;
         this.writer = writer;
+        this.meters = meters;
     }
 
     void begun(long index) {
@@ -45,7 +48,7 @@ final class OverdueSnapshot {
         }
         dueIndex = !writer.isBusy() && isTaken() ? 0 : dueIndex;
         long entries = dueIndex == 0 ? 0 : appliedIndex - dueIndex;
-        writer.meters.each(listener -> listener.snapshotOverdue(entries));
+        meters.each(listener -> listener.snapshotOverdue(entries));
         long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNanos - begunAtNanos);
         Thread thread = writer.thread();
         if (writer.isBusy() && seconds >= warningSeconds && thread != null) {

@@ -19,8 +19,6 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.compare.LocalDigests;
-import io.jangada.node.disk.AppliedBatches;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.request.RequestErrors;
@@ -33,7 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the thread of the {@link Applier} calls this, except for the thread-safe methods. A request that arrives
  * while a snapshot is being written is kept, and served after it.
  */
-public final class SnapshotTrigger {
+final class SnapshotTrigger {
     private static final int MAX_REQUESTS = 1_024;
 
     private final StateMachine<?> stateMachine;
@@ -52,7 +49,9 @@ public final class SnapshotTrigger {
     private final Recovered recovered;
     private final boolean shares;
     private final SnapshotSchedule schedule;
-    final OverdueSnapshot overdue;
+    private final OverdueSnapshot overdue;
+    private final EntrySkips skips;
+    private final Runnable wake;
     private final SnapshotWorker writer;
     private final LogTail tail = new LogTail();
     private final BlockingQueue<RequestFuture<SnapshotMeta>> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
@@ -65,27 +64,28 @@ public final class SnapshotTrigger {
     /** The index up to which a snapshot is due that leaves no entries in the log; 0 if there is none. */
     private long compactTo;
 
-    private Runnable wake = () -> {};
     private volatile boolean shrinks;
     /** The {@code largeBefore} of a snapshot that must be taken again; -1 if there is none. */
     private volatile long repeated = -1;
 
-    /** See {@link EntrySkips#mayBeSkipped}. */
-    LongPredicate mayBeSkipped = applied -> false;
-
-    public SnapshotTrigger(
+    SnapshotTrigger(
             StateMachine<?> stateMachine,
             SnapshotStore store,
             SnapshotPolicy policy,
             SnapshotWorker writer,
             MembershipAt startMembership,
-            StartState start) {
+            StartState start,
+            EntrySkips skips,
+            OverdueSnapshot overdue,
+            Runnable wake) {
         this.stateMachine = stateMachine;
         this.store = store;
         this.writer = writer;
         this.shares = stateMachine.sharesSnapshotFiles();
         this.schedule = new SnapshotSchedule(shares);
-        this.overdue = new OverdueSnapshot(store, writer);
+        this.overdue = overdue;
+        this.skips = skips;
+        this.wake = wake;
         this.membership = startMembership;
         this.recovered = start.recovered();
         this.index = start.recovered().applied();
@@ -93,14 +93,7 @@ public final class SnapshotTrigger {
         this.membershipKnownTo = start.intactTo();
         SnapshotMeta newest = start.recovered().snapshot();
         schedule.restart(newest == null ? 0 : newest.index());
-        writer.startWith(newest);
-        writer.onRepeat(this::repeat);
         setPolicy(policy);
-    }
-
-    private void repeat(SnapshotWorker.Job job) {
-        repeated = job.largeBefore();
-        job.requests().forEach(this::enqueue);
     }
 
     private void enqueue(RequestFuture<SnapshotMeta> request) {
@@ -109,27 +102,8 @@ public final class SnapshotTrigger {
         }
     }
 
-    AppliedBatches batches() {
-        return writer.batches;
-    }
-
-    LocalDigests digests() {
-        return writer.digests;
-    }
-
-    /** Sets the callback that runs after a request, and when a snapshot has been written. */
-    void onWork(Runnable callback) {
-        wake = callback;
-        writer.onFinished(callback);
-    }
-
-    /** Requests a snapshot. The callbacks of the future run on a thread of a worker. Thread-safe. */
-    public CompletableFuture<SnapshotMeta> request() {
-        return request(new CallbackExecutor(null));
-    }
-
     /** Requests a snapshot. All requests that arrive before it is begun share it. Thread-safe. */
-    public CompletableFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
+    CompletableFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
         RequestFuture<SnapshotMeta> future = new RequestFuture<>();
         future.attach(callbacks, null);
         enqueue(future);
@@ -164,7 +138,7 @@ public final class SnapshotTrigger {
     }
 
     /** Makes the log keep no entries that a snapshot covers, and takes one if that is worthwhile. Thread-safe. */
-    public void shrinkLog() {
+    void shrinkLog() {
         shrinks = true;
         wake.run();
     }
@@ -224,7 +198,7 @@ public final class SnapshotTrigger {
     }
 
     /** Changes the policy. Thread-safe. */
-    public void setPolicy(SnapshotPolicy policy) {
+    void setPolicy(SnapshotPolicy policy) {
         schedule.setPolicy(store instanceof NoSnapshots ? SnapshotPolicy.ON_REQUEST : policy);
         wake.run();
     }
@@ -264,7 +238,7 @@ public final class SnapshotTrigger {
                     "a snapshot contains the membership, and this node has not received the entry with it yet; retry"
                             + " when the node has caught up",
                     null);
-        } else if (mayBeSkipped.test(index)) {
+        } else if (skips.mayBeSkipped(index)) {
             fail(waiting, "the group may skip a command that this node has applied; retry later", null);
         } else {
             begin(waiting, largeBefore);
@@ -280,8 +254,13 @@ public final class SnapshotTrigger {
         try {
             Optional<StateSnapshot> state = SnapshotCalls.snapshot(stateMachine, store);
             if (state.isPresent()) {
-                writer.write(new SnapshotWorker.Job(
-                        index, term, membership, writer.guard(state.get(), shares), largeBefore, waiting));
+                Runnable repeat = () -> {
+                    repeated = largeBefore;
+                    waiting.forEach(this::enqueue);
+                };
+                StateSnapshot guarded = writer.guard(state.get(), shares);
+                writer.write(
+                        new SnapshotWorker.Job(index, term, membership, guarded, largeBefore, waiting, repeat, wake));
                 return;
             }
         } catch (Throwable e) {
@@ -300,7 +279,7 @@ public final class SnapshotTrigger {
     }
 
     /** Fails the waiting requests, because no more snapshots will be taken. Thread-safe. */
-    public void failAll(Supplier<RaftException> why) {
+    void failAll(Supplier<RaftException> why) {
         takeRequests().forEach(future -> future.fail(why.get()));
     }
 }

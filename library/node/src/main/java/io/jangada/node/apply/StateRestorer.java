@@ -50,7 +50,7 @@ public final class StateRestorer {
     private final StateMachine<?> machine;
     private final Stores ports;
     private final UserCalls calls;
-    final SnapshotTrigger trigger;
+    private final SnapshotTrigger trigger;
     private final AtomicReference<@Nullable Trial> requested = new AtomicReference<>();
     private @Nullable LoggedBackup open;
     private boolean tentative;
@@ -235,22 +235,27 @@ public final class StateRestorer {
         }
     }
 
-    /** Replaces the state by a snapshot, which also replaces the pieces of an open backup. */
-    void restore(SnapshotMeta snapshot) throws IOException {
-        call(snapshot);
+    /**
+     * Replaces the state by a snapshot, which also replaces the pieces of an open backup. Returns the result of
+     * {@link SnapshotCalls#restore}.
+     */
+    int restore(SnapshotMeta snapshot) throws IOException {
+        int magic = call(snapshot);
         open = null;
+        return magic;
     }
 
-    private void call(SnapshotMeta snapshot) throws IOException {
+    private int call(SnapshotMeta snapshot) throws IOException {
         calls.begin(UserCalls.RESTORE);
         try {
-            SnapshotCalls.restore(machine, ports.snapshots(), snapshot);
+            int magic = SnapshotCalls.restore(machine, ports.snapshots(), snapshot);
+            tentative = false;
+            return magic;
         } catch (Throwable e) {
             calls.failed(e);
             throw e;
         } finally {
             calls.end();
         }
-        tentative = false;
     }
 }

@@ -32,7 +32,7 @@ public final class FolderMarks {
 
         /** The settings of an earlier start have removed this member. */
         LEFT,
-        /** The commands without a session in the log never had an effect. An operator can create this file. */
+        /** The group has sessions, so logged commands without one had no effect. An operator can create this file. */
         SESSIONS,
         /** An operator confirms that the node runs without sessions, although its data has their format. */
         NO_SESSIONS
@@ -40,7 +40,7 @@ public final class FolderMarks {
 
     private final Set<Mark> marks = EnumSet.noneOf(Mark.class);
     private final @Nullable MarkFolder folder;
-    public final Executor worker;
+    private final Executor worker;
     private final Inbox<?> inbox;
     private final List<String> atStart;
 
@@ -104,6 +104,11 @@ public final class FolderMarks {
 
     public boolean hasFolder() {
         return folder != null;
+    }
+
+    /** Runs a task that writes files on the worker, for a caller that must not wait for the disk. Thread-safe. */
+    public void later(Runnable task) {
+        worker.execute(task);
     }
 
     /** Runs an action on the loop after the earlier changes are written. */

@@ -48,7 +48,6 @@ public final class LocalDigests {
     private final Runnable wakeLoop;
     private final Clock clock;
     private final AtomicReference<@Nullable AppliedMark> waiting = new AtomicReference<>();
-    private Runnable wakeWorker = () -> {};
 
     /** True if {@link #supported} is known. */
     volatile boolean probed;
@@ -65,11 +64,6 @@ public final class LocalDigests {
         if (version < 0) {
             throw new IllegalArgumentException("stateMachineVersion() is " + version + "; it must be 0 or more");
         }
-    }
-
-    /** Sets the callback that requests a call of {@link #compute}. */
-    public void onWork(Runnable callback) {
-        wakeWorker = callback;
     }
 
     /** Records that the state at this index is from an earlier run or from a snapshot. */
@@ -123,7 +117,10 @@ public final class LocalDigests {
         }
     }
 
-    /** Takes the state after the batch that ends with this mark, and cancels the previous digest. */
+    /**
+     * Takes the state after the batch that ends with this mark, and cancels the previous digest. The caller then wakes
+     * the snapshot worker.
+     */
     public void take(Entry entry, UserCalls calls) {
         AppliedMark previous = latest;
         if (previous != null) {
@@ -134,7 +131,6 @@ public final class LocalDigests {
         changed = false;
         latest = next;
         discard(waiting.getAndSet(next));
-        wakeWorker.run();
         wakeLoop.run();
     }
 

@@ -44,7 +44,7 @@ public final class ReplicaChecks {
             FolderMarks marks,
             Clock clock) {}
 
-    public final SkipSurvey skips;
+    private final SkipSurvey skips;
     public final ClockSurvey clocks;
     private final Raft raft;
     private final Supplier<NodeConfig> config;
@@ -56,7 +56,8 @@ public final class ReplicaChecks {
     private final Queue<Consumer<Turn>> input = new LinkedBlockingQueue<>(2 * MAX_WAITING);
     private final Queue<RequestFuture<?>> calls = new LinkedBlockingQueue<>(MAX_WAITING);
 
-    public ReplicaChecks(Raft raft, Supplier<NodeConfig> config, LocalDigests local, Parts parts, long seed) {
+    public ReplicaChecks(
+            Raft raft, Supplier<NodeConfig> config, LocalDigests local, SkipSurvey skips, Parts parts, long seed) {
         this.raft = raft;
         this.config = config;
         this.local = local;
@@ -65,7 +66,7 @@ public final class ReplicaChecks {
         long firstId = new SplittableRandom(seed).nextLong() >>> 2;
         this.comparisons = new ComparisonRounds(raft.status().self(), local, parts, firstId);
         this.versions = new VersionSurvey(local.version, firstId);
-        this.skips = new SkipSurvey(raft.status().self(), parts.inbox);
+        this.skips = skips;
         this.clocks = new ClockSurvey(parts.clock, parts.inbox, firstId);
     }
 

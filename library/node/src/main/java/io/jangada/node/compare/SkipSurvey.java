@@ -36,11 +36,11 @@ public final class SkipSurvey {
 
     private record Waiting(long index, long answer, long searchedTerm, Event append) {}
 
-    public final NodeId self;
+    private final NodeId self;
     private final Inbox<?> inbox;
     private final Map<NodeId, Long> answers = new TreeMap<>();
-    private LongSupplier appliedIndex = () -> 0;
-    private Runnable wakeApplier = () -> {};
+    private final LongSupplier appliedIndex;
+    private final Runnable wakeApplier;
     private volatile @Nullable Waiting waiting;
     private volatile long wantedIndex;
 
@@ -52,14 +52,11 @@ public final class SkipSurvey {
     private long roundEndNanos;
     private long warnAtNanos = Long.MIN_VALUE;
 
-    SkipSurvey(NodeId self, Inbox<?> inbox) {
+    public SkipSurvey(NodeId self, Inbox<?> inbox, LongSupplier appliedIndex, Runnable wakeApplier) {
         this.self = self;
         this.inbox = inbox;
-    }
-
-    public void connect(LongSupplier applied, Runnable wake) {
-        appliedIndex = applied;
-        wakeApplier = wake;
+        this.appliedIndex = appliedIndex;
+        this.wakeApplier = wakeApplier;
     }
 
     /** Returns whether a majority has waited before this command, so that it has not been skipped yet. Thread-safe. */

@@ -21,7 +21,6 @@ import io.jangada.node.thread.SignalledWorker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,21 +33,28 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotWorker extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
 
-    /** A state to write, and the requests that wait for the snapshot. */
+    /**
+     * A state to write, and the requests that wait for the snapshot. The callbacks run on this worker's thread.
+     *
+     * @param repeat runs if the snapshot must be taken again
+     * @param finished runs when the next job can begin
+     */
     public record Job(
             long index,
             long term,
             MembershipAt membership,
             StateSnapshot state,
             long largeBefore,
-            List<RequestFuture<SnapshotMeta>> requests) {}
+            List<RequestFuture<SnapshotMeta>> requests,
+            Runnable repeat,
+            Runnable finished) {}
 
-    public final LocalDigests digests;
-    public final AppliedBatches batches = new AppliedBatches();
+    private final LocalDigests digests;
+    private final AppliedBatches batches = new AppliedBatches();
     private final SnapshotStore store;
     private final Inbox<?> inbox;
     private final Observers observers;
-    public final Meters meters;
+    private final Meters meters;
     private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
     /** The newest snapshot that the core has got from this worker or at its start. */
     private volatile @Nullable SnapshotMeta reported;
@@ -56,33 +62,27 @@ public final class SnapshotWorker extends SignalledWorker {
     private volatile @Nullable Thread thread;
     private volatile boolean abandoned;
     private volatile boolean copiesReported;
-    private volatile Runnable finished = () -> {};
-    private volatile Consumer<Job> repeat = discarded -> {};
     private volatile LiveFileCheck check = new LiveFileCheck(batches);
 
     public SnapshotWorker(
-            SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters, LocalDigests digests) {
+            SnapshotStore store,
+            Inbox<?> inbox,
+            Observers observers,
+            Meters meters,
+            LocalDigests digests,
+            @Nullable SnapshotMeta recovered) {
         super("snapshot");
         this.digests = digests;
-        digests.onWork(this::wake);
+        this.reported = recovered;
         this.store = store;
         this.inbox = inbox;
         this.observers = observers;
         this.meters = meters;
     }
 
-    /** Sets the callback that runs, on this worker's thread, when the next job can begin. */
-    public void onFinished(Runnable callback) {
-        finished = callback;
-    }
-
-    /** Sets the callback that gets a job whose snapshot must be taken again. */
-    public void onRepeat(Consumer<Job> callback) {
-        repeat = callback;
-    }
-
-    public void startWith(@Nullable SnapshotMeta recovered) {
-        reported = recovered;
+    /** Returns the progress that the applier reports to this worker. */
+    public AppliedBatches batches() {
+        return batches;
     }
 
     /** Lets the log remove the trailing entries of the newest snapshot. Thread-safe. */
@@ -115,7 +115,7 @@ public final class SnapshotWorker extends SignalledWorker {
         boolean waits = current != null && !advance(current, nowNanos);
         if (current != null && !waits) {
             job.set(null);
-            finished.run();
+            current.finished().run();
         }
         digests.compute(() -> abandoned);
         return waits ? nowNanos + LiveFileCheck.PAUSE_NANOS : Long.MAX_VALUE;
@@ -125,7 +125,7 @@ public final class SnapshotWorker extends SignalledWorker {
     private boolean advance(Job current, long nowNanos) {
         if (check.advance(nowNanos) == LiveFileCheck.Step.REPEAT && !abandoned) {
             discard(current);
-            repeat.accept(current);
+            current.repeat().run();
         } else if (!check.waits()) {
             take(current);
         }

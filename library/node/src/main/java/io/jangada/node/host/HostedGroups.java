@@ -65,7 +65,7 @@ public final class HostedGroups extends SignalledWorker {
 
     /** See {@link io.jangada.node.SharedTransport#shrinkLog}. */
     public void shrinkLog(GroupId group) {
-        Optional.ofNullable(loops.get(group)).ifPresent(loop -> loop.applier.trigger.shrinkLog());
+        Optional.ofNullable(loops.get(group)).ifPresent(loop -> loop.applier.shrinkLog());
     }
 
     void remove(GroupId group) {

@@ -1,5 +1,6 @@
 package io.jangada.node.loop;
 
+import io.jangada.api.internal.SessionFormat;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Timing;
@@ -15,13 +16,13 @@ import io.jangada.core.replication.ForwardedCodec;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.SessionChecks;
 import io.jangada.node.request.OpenProposals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,19 +193,19 @@ final class CommandForwarder {
 
     /** Limits the clock values of the next session commands. Returns false if they must wait. */
     private boolean prepareSessions(RaftStatus status, long nowNanos) {
-        ObjLongConsumer<byte[]> limiter = applier.commands.clockLimiter();
-        if (limiter == null || !proposals.hasNext(status)) {
+        SessionChecks sessions = applier.sessions();
+        if (!sessions.hasSessions() || !proposals.hasNext(status)) {
             return true;
         }
-        long earliest = applier.commands.holdsProposals(nowNanos) ? -1 : executor.checks.clocks.epochMillis(nowNanos);
+        long earliest = sessions.holdsProposals(nowNanos) ? -1 : executor.checks.clocks.epochMillis(nowNanos);
         long latest = earliest + executor.checks.clocks.uncertaintyMillis();
         long epochMillis =
-                earliest < 0 || earliest == latest ? earliest : applier.commands.chooseTime(earliest, latest, nowNanos);
+                earliest < 0 || earliest == latest ? earliest : sessions.chooseTime(earliest, latest, nowNanos);
         if (epochMillis < 0) {
             dueNanos = Math.min(dueNanos, nowNanos + SESSION_PAUSE_NANOS);
             return false;
         }
-        proposals.beforeFirstSubmission = command -> limiter.accept(command, epochMillis);
+        proposals.beforeFirstSubmission = command -> SessionFormat.limitClock(command, epochMillis);
         return true;
     }
 

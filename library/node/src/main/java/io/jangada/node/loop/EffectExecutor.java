@@ -288,7 +288,7 @@ public final class EffectExecutor<R> {
     /** Drops the messages that wait for the disk, because the node has failed. */
     void abandon() {
         deferred.clear();
-        if (applier.skips.stopped) {
+        if (applier.hasFailed()) {
             // A skip needs a failure of each member, and the last one could not commit the command alone.
             raft.lastMessages().forEach(this::send);
         }

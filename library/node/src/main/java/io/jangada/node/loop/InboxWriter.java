@@ -93,7 +93,7 @@ public final class InboxWriter<R> {
     private @Nullable RaftException rejection(byte[] command, int earlier, long earlierBytes) {
         RaftException why = admission.rejection(command, earlier, earlierBytes);
         if (!(why instanceof OverloadedException)) {
-            return why != null ? why : parts.applier().commands.rejection(command);
+            return why != null ? why : parts.applier().rejection(command);
         }
         Failure failure = parts.loop().failure();
         return lifecycle.isClosed() ? RequestErrors.closed() : failure != null ? failure.toException() : why;

@@ -171,7 +171,7 @@ public final class NodeLifecycle<R> {
             parts.snapshots().failAll(RequestErrors::closed);
         } else {
             parts.applier().failBlockedRequests();
-            parts.applier().trigger.failAll(RequestErrors::closed);
+            parts.applier().failSnapshotRequests();
             parts.snapshots().failRequests(RequestErrors::closed);
         }
         parts.appendListeners().close();

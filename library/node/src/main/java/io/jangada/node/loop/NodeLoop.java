@@ -333,7 +333,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         fitness.setTiming(config.raft().timing());
         step(new Event.Reconfigure(config.raft().timing(), config.raft().snapshots()));
         // After the step, so that a snapshot of the new policy is compacted with the new limits.
-        applier.trigger.setPolicy(config.snapshots());
+        applier.setSnapshotPolicy(config.snapshots());
     }
 
     private void spaceMeasured(StorageSpace space) {

@@ -236,7 +236,7 @@ final class RestoreSteps {
             if (applier.appliedIndex() < lastIndex) {
                 return false;
             }
-            wayBack = applier.trigger.request();
+            wayBack = applier.takeSnapshot();
         }
         if (!wayBack.isDone()) {
             return false;

@@ -153,7 +153,7 @@ final class UnreadableEntries {
         } else if (damagedIndex <= loop.applier.appliedIndex() && nowNanos >= snapshotAtNanos) {
             damagedIndex = 0;
             snapshotAtNanos = nowNanos + PAUSE_TIMEOUTS * timeoutNanos();
-            loop.applier.trigger.request().thenRun(loop.applier.trigger::shrinkLog);
+            loop.applier.takeSnapshot().thenRun(loop.applier::shrinkLog);
         }
     }
 }

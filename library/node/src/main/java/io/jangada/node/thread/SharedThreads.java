@@ -34,8 +34,6 @@ public final class SharedThreads {
     /** Ordinary snapshots take longer than callbacks, and more of them at once would only compete for the disk. */
     private static final long SLOW_CHECK_MILLIS = 1_000;
 
-    private static final ThreadLocal<@Nullable SharedThreads> OWNER = new ThreadLocal<>();
-
     private final Map<Kind, Executor> executors = new EnumMap<>(Kind.class);
     private final List<Lane> loops = new ArrayList<>();
     private final List<Lane> appliers = new ArrayList<>();
@@ -96,17 +94,21 @@ public final class SharedThreads {
 
     private ThreadFactory named(String name) {
         AtomicInteger number = new AtomicInteger();
-        return task -> new Thread(
-                () -> {
-                    OWNER.set(this);
-                    task.run();
-                },
-                name + "-" + number.incrementAndGet());
+        return task -> new OwnedThread(this, task, name + "-" + number.incrementAndGet());
+    }
+
+    private static final class OwnedThread extends Thread {
+        private final SharedThreads owner;
+
+        OwnedThread(SharedThreads owner, Runnable task, String name) {
+            super(task, name);
+            this.owner = owner;
+        }
     }
 
     /** Returns whether the calling thread belongs to this pool. */
     public boolean ownsCurrentThread() {
-        return OWNER.get() == this;
+        return Thread.currentThread() instanceof OwnedThread thread && thread.owner == this;
     }
 
     /** Returns the number of the threads that own the next node. */

@@ -24,8 +24,6 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.apply.EntrySkips;
-import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.Stores;
 import io.jangada.node.compare.ComparisonBudget;
@@ -96,19 +94,12 @@ public final class EffectHarness {
                 new ComparisonBudget(),
                 new FolderMarks(null, background::submit, inbox),
                 ports.clock());
-        SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests);
-        SnapshotTrigger trigger = new SnapshotTrigger(
-                machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
+        SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests, null);
         journal = new Journal(storage, inbox, meters, () -> 0);
-        ReplicaChecks checks = new ReplicaChecks(raft, () -> config, digests, parts, 1);
+        var used = new Applier.Parts(stores, parts.marks(), digests, writer, meters);
         applier = new Applier<>(
-                machine,
-                stores,
-                inbox,
-                trigger,
-                recovery,
-                meters,
-                new EntrySkips(config.group(), stores, checks.skips, checks.marks()));
+                config.withSnapshots(SnapshotPolicy.ON_REQUEST), machine, recovery, raft.membershipAt(0), inbox, used);
+        ReplicaChecks checks = new ReplicaChecks(raft, () -> config, digests, applier.skipSurvey(), parts, 1);
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
         executor = new EffectExecutor<>(

@@ -191,7 +191,7 @@ class SnapshotEffectsTest {
         node.storage.write(new WriteBatch(9, null, new LogBase(10, 2, true), WriteBatch.KEEP_ALL, List.of()));
         node.write(11, 11);
         node.carryOut(effects(e -> e.applyTo(11)));
-        CompletableFuture<SnapshotMeta> taken = node.applier.trigger.request();
+        CompletableFuture<SnapshotMeta> taken = node.applier.takeSnapshot();
         node.runAll();
         assertThat(taken.join().membership()).isEqualTo(joined);
         assertThat(taken.join().index()).isEqualTo(11);

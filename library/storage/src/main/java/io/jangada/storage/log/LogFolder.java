@@ -74,7 +74,9 @@ public final class LogFolder {
         Path folder = disk.path(FileNames.IDENTITY).map(Path::getParent).orElse(null);
         if (folder != null
                 && !PrivateFiles.restrictFolder(
-                        folder, name -> FileNames.foreignIn(List.of(name)).isEmpty())) {
+                        folder,
+                        name -> name.equals("SESSIONS")
+                                || FileNames.foreignIn(List.of(name)).isEmpty())) {
             LOG.warn(
                     inGroup("other users may be able to read the log in {}. Restrict it: chmod -R go= {}"),
                     folder,

@@ -1,8 +1,7 @@
 package io.jangada.backup.write;
 
+import io.jangada.api.ForwardingStateMachine;
 import io.jangada.api.StateFile;
-import io.jangada.api.StateMachine;
-import io.jangada.api.StateSnapshot;
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.kv.KeyValueStore;
@@ -17,12 +16,11 @@ import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The state machine of a member with an archive: its store, whose changes it also records. It does not close the store.
  */
-public final class RecordingStore implements StateMachine<KvResponse>, AutoCloseable {
+public final class RecordingStore extends ForwardingStateMachine<KvResponse> implements AutoCloseable {
     final KeyValueStore store;
     final ChangeBuffer buffer;
     final Disk disk;
@@ -33,6 +31,7 @@ public final class RecordingStore implements StateMachine<KvResponse>, AutoClose
     }
 
     RecordingStore(KeyValueStore store, ArchiveSettings settings, Disk disk, Clock clock) throws IOException {
+        super(store);
         this.store = store;
         this.disk = disk;
         this.clock = clock;
@@ -79,31 +78,6 @@ public final class RecordingStore implements StateMachine<KvResponse>, AutoClose
     public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
         buffer.skipTo(index);
         store.restoreFiles(index, term, files);
-    }
-
-    @Override
-    public long lastApplied() {
-        return store.lastApplied();
-    }
-
-    @Override
-    public long lastAppliedTerm() {
-        return store.lastAppliedTerm();
-    }
-
-    @Override
-    public boolean sharesSnapshotFiles() {
-        return store.sharesSnapshotFiles();
-    }
-
-    @Override
-    public boolean freesSpace(byte[] command) {
-        return store.freesSpace(command);
-    }
-
-    @Override
-    public Optional<StateSnapshot> snapshot() {
-        return store.snapshot();
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.jangada.testkit.machine;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.NoSessionException;
-import io.jangada.api.internal.SessionCalls;
+import io.jangada.api.internal.SessionListener;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.testkit.state.MachineState;
@@ -127,7 +127,7 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
     /** Calls the state machine of the user. An exception is a failure. */
     <T> T watch(String what, Callable<T> call) {
         // The simulator detects sessions by commands without one, whose log a node would reject.
-        SessionCalls.hide();
+        SessionListener.Current.clear();
         try {
             return call.call();
         } catch (Exception | Error e) {

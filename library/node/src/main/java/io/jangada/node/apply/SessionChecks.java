@@ -4,10 +4,9 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
-import io.jangada.api.error.CommandRejectedException;
-import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.NoSessionException;
-import io.jangada.api.internal.SessionCalls;
+import io.jangada.api.internal.SessionFormat;
+import io.jangada.api.internal.SessionListener;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -20,60 +19,73 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Validates proposals, and detects data from before its state machine got or lost sessions.
+ * The only part of the node that knows sessions (decision 0011). It detects data from before the state machine got or
+ * lost its sessions, and tracks their time. Only for the thread of the {@link Applier}, except where noted.
  *
- * <p>Sessions refuse the commands of such a log, which would lose their data. But a group with sessions also logs the
- * commands that it refuses, up to release 0.5.0 or if a wrapper omits the validation. So a log with refused commands is
- * unusable only if no session has executed a command, and this node must not add one before it knows that.
+ * <p>Sessions refuse the commands of a log without sessions, which would lose their data. But a group with sessions
+ * also logs the commands that it refuses, up to release 0.5.0 or if a wrapper omits the validation. So a log with
+ * refused commands is unusable only if no session has executed a command, and this node must not add one before it
+ * knows that. The first executed command is recorded in the folder. Without that record, the node examines its log.
  */
-public final class CommandChecks {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandChecks.class);
+public final class SessionChecks implements SessionListener {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionChecks.class);
 
-    final SessionCalls sessions = new SessionCalls(this::codecFailed);
+    /** Whether the data belongs to a group with sessions. It matters only if the state machine has sessions. */
+    private enum Verdict {
+        /** No applied command shows it yet. Proposals wait until this node has caught up. */
+        UNKNOWN,
+        /** The sessions have refused commands, and executed none. Proposals wait; see {@link ApplyMode#DOUBT}. */
+        IN_DOUBT,
+        ACCEPTED
+    }
 
     private final StateMachine<?> machine;
     private final Inbox<?> inbox;
     private final FolderMarks marks;
     private final long lastAtStart;
-    /** The rejection of a probe; null if there are no sessions, or if a wrapper hides it. */
-    private final @Nullable NoSessionException probe;
-    /** True until the data is known to belong to a group with sessions. */
-    private volatile boolean undecided;
 
-    private volatile boolean refused;
+    private volatile boolean hasSessions;
+    private volatile Verdict verdict;
+    private volatile long logTimeMillis;
+    private volatile long expiryMillis;
     private volatile boolean caughtUp;
     private @Nullable CompletableFuture<?> catchUp;
+    private boolean hasExecuted;
+    private boolean isRecorded;
+    private long refusals;
     private long reportedRefusals;
     private long codecFailures;
     private boolean ignoresSessionData;
 
-    CommandChecks(StateMachine<?> machine, Storage log, StartState start, Inbox<?> inbox, FolderMarks marks) {
+    SessionChecks(StateMachine<?> machine, Storage log, StartState start, Inbox<?> inbox, FolderMarks marks) {
         this.machine = machine;
         this.inbox = inbox;
         this.marks = marks;
         this.lastAtStart = log.recovered().lastIndex();
+        this.isRecorded = marks.has(Mark.SESSIONS);
         this.ignoresSessionData = marks.has(Mark.NO_SESSIONS);
-        this.probe = failureOf(new byte[1]) instanceof NoSessionException found ? found : null;
-        sessions.enter();
+        // A wrapper can omit either call. A durable state machine may get no other call before a proposal.
+        boolean validates = failureOf(new byte[1]) instanceof NoSessionException;
+        this.hasSessions = validates;
+        SessionListener.Current.set(this);
         try {
-            // Sessions announce themselves in this call. A durable state machine may get no other before a proposal.
             machine.lastApplied();
         } finally {
-            sessions.exit();
+            SessionListener.Current.clear();
         }
         boolean hasSnapshot = start.recovered().snapshot() != null;
-        this.undecided = !marks.has(Mark.SESSIONS)
-                && (hasSnapshot ? start.restore() != null : (clockLimiter() == null || !hasSessions(log)));
+        boolean accepted =
+                isRecorded || (hasSnapshot ? start.restore() == null : hasSessions && accepts(log, validates));
+        this.verdict = accepted ? Verdict.ACCEPTED : Verdict.UNKNOWN;
     }
 
     /** Returns whether the log is from a group with sessions. Rejects it if it is unusable. */
-    private boolean hasSessions(Storage log) {
+    private boolean accepts(Storage log, boolean validates) {
         boolean any = false;
         long plain = 0;
         try {
@@ -82,7 +94,7 @@ public final class CommandChecks {
                 List<Entry> commands = entries.stream()
                         .filter(entry -> entry.type() == EntryType.COMMAND)
                         .toList();
-                if (entries.isEmpty() || commands.stream().anyMatch(SessionCalls::isExecute)) {
+                if (entries.isEmpty() || commands.stream().anyMatch(SessionFormat::isExecute)) {
                     return !entries.isEmpty();
                 }
                 any |= !commands.isEmpty();
@@ -97,7 +109,7 @@ public final class CommandChecks {
         if (plain > 0) {
             throw new IllegalStateException(unusable(plain));
         }
-        return any && probe != null;
+        return any && validates;
     }
 
     private String unusable(long count) {
@@ -115,56 +127,77 @@ public final class CommandChecks {
         }
     }
 
-    /** Returns the reason why the state machine rejects a proposal, or null. Thread-safe. */
-    public @Nullable RaftException rejection(byte[] command) {
-        Throwable why = failureOf(command);
-        return why == null
-                ? null
-                : new CommandRejectedException("StateMachine.validateProposal rejects the command: " + why, why);
-    }
-
-    /** Returns {@link NoSessionException#clockLimiter}, or null if there are no sessions. Thread-safe. */
-    public @Nullable ObjLongConsumer<byte[]> clockLimiter() {
-        return probe == null ? sessions.clockLimiter() : probe.clockLimiter;
+    /** Returns whether the state machine has sessions. A wrapper can hide them until its first command. Thread-safe. */
+    public boolean hasSessions() {
+        return hasSessions;
     }
 
     /** Returns whether proposals must wait until this node has applied more entries. Thread-safe. */
     public boolean holdsProposals(long nowNanos) {
-        boolean holds = undecided && (refused || !caughtUp);
+        Verdict current = verdict;
+        boolean holds = current != Verdict.ACCEPTED && (current == Verdict.IN_DOUBT || !caughtUp);
         if (holds) {
             catchUp(nowNanos);
         }
         return holds;
     }
 
-    /** Chooses between the times of voters that disagree. Returns -1 until this node has caught up. Thread-safe. */
+    /**
+     * Chooses between the times of voters that disagree: the earlier one if open sessions use a clock near it. Returns
+     * -1 until this node has caught up. Thread-safe.
+     */
     public long chooseTime(long earlierMillis, long laterMillis, long nowNanos) {
         if (!caughtUp) {
             catchUp(nowNanos);
             return -1;
         }
-        return sessions.chooseTime(earlierMillis, laterMillis);
+        boolean isNearer = logTimeMillis - earlierMillis < laterMillis - logTimeMillis;
+        return isNearer && earlierMillis < expiryMillis ? earlierMillis : laterMillis;
+    }
+
+    @Override
+    public void timeChanged(long logTimeMillis, long expiryMillis) {
+        this.logTimeMillis = logTimeMillis;
+        this.expiryMillis = expiryMillis;
+        hasSessions = true;
+    }
+
+    @Override
+    public void executed() {
+        hasExecuted = true;
+    }
+
+    @Override
+    public void refused() {
+        refusals++;
     }
 
     /** Checks a command that the state machine has applied. */
     void applied(Entry command) {
         boolean isNew = command.index() > lastAtStart;
-        if (clockLimiter() == null) {
-            if (SessionCalls.isExecute(command)) {
+        if (!hasSessions) {
+            if (SessionFormat.isExecute(command)) {
                 // Any client can send such bytes, so they do not stop a running group.
                 foundSessionData("the command at index " + command.index(), !isNew);
             }
-        } else if (undecided) {
+            return;
+        }
+        if (verdict != Verdict.ACCEPTED) {
             // If the validation accepts a refused command, a member with the same code can have proposed it.
-            boolean fits = isNew && !refused && (sessions.refused() == 0 || failureOf(command.payload()) == null);
-            undecided = !fits && !sessions.hasExecuted();
-            refused = sessions.refused() > 0;
+            boolean fits = isNew && !isInDoubt() && (refusals == 0 || failureOf(command.payload()) == null);
+            verdict = fits || hasExecuted ? Verdict.ACCEPTED : refusals > 0 ? Verdict.IN_DOUBT : Verdict.UNKNOWN;
+        }
+        if (!isRecorded && hasExecuted && SessionFormat.isExecute(command)) {
+            isRecorded = true;
+            // If a crash loses the file, the next start finds this command in the log.
+            marks.later(() -> marks.write(Mark.SESSIONS.name(), true));
         }
     }
 
-    void restored() {
-        undecided = false;
-        if (clockLimiter() == null && sessions.hasReadTable()) {
+    /** Checks a restored snapshot that starts with these four bytes. */
+    void restored(int magic) {
+        verdict = Verdict.ACCEPTED;
+        if (!hasSessions && magic == SessionFormat.TABLE_MAGIC) {
             foundSessionData("the snapshot", true);
         }
     }
@@ -183,7 +216,8 @@ public final class CommandChecks {
         LOG.warn(inGroup("{}"), text);
     }
 
-    private void codecFailed(Throwable why) {
+    @Override
+    public void codecFailed(Throwable why) {
         if (Long.bitCount(++codecFailures) == 1) {
             LOG.warn(
                     inGroup("the ResultCodec has failed {} times, so repeated commands lose their results."
@@ -195,13 +229,13 @@ public final class CommandChecks {
 
     /** Warns of refused commands after the replay of the log, and again when their number has doubled. */
     void reportRefusals(long appliedIndex) {
-        if (sessions.refused() > 2 * reportedRefusals && appliedIndex >= lastAtStart && !undecided) {
-            reportedRefusals = sessions.refused();
+        if (refusals > 2 * reportedRefusals && appliedIndex >= lastAtStart && verdict == Verdict.ACCEPTED) {
+            reportedRefusals = refusals;
             LOG.warn(
                     inGroup("{} commands in the log have no session, and have no effect. If the group has run without"
                             + " sessions, their data is missing: see \"Add sessions to existing data\" in the manual"),
                     reportedRefusals);
-            if (!sessions.hasExecuted()) {
+            if (!hasExecuted) {
                 // The next start would otherwise reject this log.
                 marks.write(Mark.SESSIONS.name(), true);
             }
@@ -210,13 +244,13 @@ public final class CommandChecks {
 
     /** Returns whether the state may lack data, so that it must serve no read and no snapshot. */
     boolean isInDoubt() {
-        return undecided && refused;
+        return verdict == Verdict.IN_DOUBT;
     }
 
     /** Stops a node that is still in doubt when it has applied all committed entries. A read shows that index. */
     void resolveDoubt(boolean hasCaughtUp, long nowNanos) {
         if (hasCaughtUp) {
-            throw new UnusableStateException(unusable(sessions.refused()));
+            throw new UnusableStateException(unusable(refusals));
         }
         catchUp(nowNanos);
     }

@@ -1,0 +1,42 @@
+package io.jangada.api.internal;
+
+/**
+ * Receives the reports of a state machine with sessions. By default, it ignores them.
+ *
+ * <p>The thread holds the listener during a call of the state machine. No argument or result can carry it, because a
+ * wrapper may forward only {@code apply} and convert the results (decision 0011).
+ */
+public interface SessionListener {
+    SessionListener NONE = new SessionListener() {};
+
+    /** Reports the log time, and the time after which all current sessions have expired; 0 if there are none. */
+    default void timeChanged(long logTimeMillis, long expiryMillis) {}
+
+    /** Reports a command that a session has executed. */
+    default void executed() {}
+
+    /** Reports a command without a session. */
+    default void refused() {}
+
+    /** Reports an exception of the codec for results. */
+    default void codecFailed(Throwable why) {}
+
+    /** The listener of the calling thread. */
+    final class Current {
+        private static final ThreadLocal<SessionListener> LISTENER = ThreadLocal.withInitial(() -> NONE);
+
+        private Current() {}
+
+        public static SessionListener get() {
+            return LISTENER.get();
+        }
+
+        public static void set(SessionListener listener) {
+            LISTENER.set(listener);
+        }
+
+        public static void clear() {
+            LISTENER.set(NONE);
+        }
+    }
+}
