@@ -114,7 +114,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 always(checks).receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY),
                 versions.receiving(VERSION_QUERY, VERSION),
                 clocks.receiving(CLOCK_QUERY, CLOCK),
-                when(() -> workers.skips().current() != null, () -> new SkipSurvey(workers.skips(), applier, inbox))
+                when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))
                         .receiving(SKIP_QUERY, SKIP),
                 when(
                                 () -> applier.unreadable() != null || background.hasUnreadable(),

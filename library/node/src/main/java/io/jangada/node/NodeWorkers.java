@@ -7,9 +7,6 @@ import io.jangada.core.Raft;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.apply.EntrySkips;
-import io.jangada.node.apply.SkipWait;
-import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.StateRestorer;
 import io.jangada.node.apply.Stores;
@@ -38,7 +35,7 @@ record NodeWorkers<R extends @Nullable Object>(
         FolderMarks marks,
         LocalDigests digests,
         LogReads log,
-        SkipWait skips,
+
         Journal journal,
         Applier<R> applier,
         BackgroundWorker background,
@@ -69,16 +66,18 @@ record NodeWorkers<R extends @Nullable Object>(
                 .orElseGet(() -> raft.membershipAt(raft.status().commitIndex()));
 
         LocalDigests digests = new LocalDigests(stateMachine, inbox::wake, clock);
-        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters, digests);
-        SnapshotTrigger trigger =
-                new SnapshotTrigger(stateMachine, ports.snapshots(), config.snapshots(), snapshots, membership, start);
-        var background =
-                new BackgroundWorker(stores.log(), ports.snapshots(), inbox, observers, meters, trigger::request);
+        SnapshotWorker snapshots = new SnapshotWorker(
+                ports.snapshots(),
+                inbox,
+                observers,
+                meters,
+                digests,
+                start.recovered().snapshot());
+        var background = new BackgroundWorker(stores.log(), ports.snapshots(), inbox, observers, meters);
         FolderMarks marks = new FolderMarks(setup == null ? null : setup.folder(), background::submit, inbox);
         Journal journal = new Journal(ports.storage(), inbox, meters, clock);
-        SkipWait wait = new SkipWait(inbox);
-        EntrySkips skips = new EntrySkips(config.group(), config.raft().self(), stores, wait, marks);
-        Applier<R> applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters, skips);
+        var used = new Applier.Parts(stores, marks, digests, snapshots, meters);
+        Applier<R> applier = new Applier<>(config, stateMachine, start, membership, inbox, used);
         return new NodeWorkers<>(
                 clock,
                 inbox,
@@ -89,7 +88,6 @@ record NodeWorkers<R extends @Nullable Object>(
                 marks,
                 digests,
                 stores.log(),
-                wait,
                 journal,
                 applier,
                 background,

@@ -48,7 +48,6 @@ public final class LocalDigests {
     private final Runnable wakeLoop;
     private final Clock clock;
     private final AtomicReference<@Nullable AppliedMark> waiting = new AtomicReference<>();
-    private Runnable wakeWorker = () -> {};
 
     /** True if {@link #supported} is known. */
     volatile boolean probed;
@@ -69,11 +68,6 @@ public final class LocalDigests {
 
     public int version() {
         return version;
-    }
-
-    /** Sets the callback that requests a call of {@link #compute}. */
-    public void onWork(Runnable callback) {
-        wakeWorker = callback;
     }
 
     /** Records that the state at this index is from an earlier run or from a snapshot. */
@@ -127,7 +121,10 @@ public final class LocalDigests {
         }
     }
 
-    /** Takes the state after the batch that ends with this mark, and cancels the previous digest. */
+    /**
+     * Takes the state after the batch that ends with this mark, and cancels the previous digest. The caller then wakes
+     * the snapshot worker.
+     */
     public void take(Entry entry, UserCalls calls) {
         AppliedMark previous = latest;
         if (previous != null) {
@@ -138,7 +135,6 @@ public final class LocalDigests {
         changed = false;
         latest = next;
         discard(waiting.getAndSet(next));
-        wakeWorker.run();
         wakeLoop.run();
     }
 

@@ -17,6 +17,7 @@ import io.jangada.node.thread.SignalledWorker;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,19 +39,12 @@ public final class BackgroundWorker extends SignalledWorker {
     private final Observers observers;
     private final Meters meters;
     private final Queue<Runnable> queue = new MpscUnboundedAtomicArrayQueue<>(64);
-    private final Runnable snapshotUnreadable;
+    private final AtomicBoolean snapshotUnreadable = new AtomicBoolean();
     private final Queue<UnreadableEntryException> unreadable = new ConcurrentLinkedQueue<>();
 
-    /** @param snapshotUnreadable runs on this worker's thread when the newest snapshot cannot be read for a follower */
-    public BackgroundWorker(
-            LogReads log,
-            SnapshotStore snapshots,
-            Inbox<?> inbox,
-            Observers observers,
-            Meters meters,
-            Runnable snapshotUnreadable) {
+    public BackgroundWorker(LogReads log, SnapshotStore snapshots, Inbox<?> inbox, Observers observers, Meters meters) {
         super("background");
-        this.snapshotUnreadable = snapshotUnreadable;
+
         this.log = log;
         this.snapshots = snapshots;
         this.inbox = inbox;
@@ -58,9 +52,14 @@ public final class BackgroundWorker extends SignalledWorker {
         this.meters = meters;
     }
 
-    /** Returns whether {@link #pollUnreadable} has a result. Thread-safe. */
+    /** Returns whether one of the two next methods has a result. Thread-safe. */
     public boolean hasUnreadable() {
-        return !unreadable.isEmpty();
+        return snapshotUnreadable.get() || !unreadable.isEmpty();
+    }
+
+    /** Returns whether a snapshot could not be read for a follower since the previous call. Thread-safe. */
+    public boolean pollUnreadableSnapshot() {
+        return snapshotUnreadable.getAndSet(false);
     }
 
     /** Takes the next entry that could not be read for another member, or returns null. Thread-safe. */
@@ -130,7 +129,7 @@ public final class BackgroundWorker extends SignalledWorker {
                         e);
                 observers.publish(
                         new NodeEvent.SnapshotFailed(request.snapshot().index(), request.peer(), String.valueOf(e)));
-                snapshotUnreadable.run();
+                snapshotUnreadable.set(true);
             }
             inbox.event(new Event.ChunkRead(request, chunk));
         });

@@ -191,7 +191,7 @@ final class HostedLoop extends LoopTimers {
     }
 
     void shrinkLog() {
-        applier.trigger.shrinkLog();
+        applier.shrinkLog();
     }
 
     GroupLeadership leadership() {

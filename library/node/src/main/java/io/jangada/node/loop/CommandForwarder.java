@@ -1,5 +1,6 @@
 package io.jangada.node.loop;
 
+import io.jangada.api.internal.SessionFormat;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.message.ForwardRequest;
@@ -13,6 +14,7 @@ import io.jangada.core.notice.Notice;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.SessionChecks;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.request.OpenProposals;
@@ -20,7 +22,6 @@ import io.jangada.node.time.ClockSurvey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -197,20 +198,19 @@ public final class CommandForwarder implements Duty {
 
     /** Returns the action that limits the clock values of the next session commands, or null if they must wait. */
     private @Nullable Consumer<byte[]> prepareSessions(RaftStatus status, long nowNanos) {
-        ObjLongConsumer<byte[]> limiter = applier.commands.clockLimiter();
-        if (limiter == null || !proposals.hasNext(status)) {
+        SessionChecks sessions = applier.sessions();
+        if (!sessions.hasSessions() || !proposals.hasNext(status)) {
             return UNCHANGED;
         }
-        long earliest =
-                applier.commands.holdsProposals(nowNanos) ? -1 : clocks.get().epochMillis(nowNanos);
+        long earliest = sessions.holdsProposals(nowNanos) ? -1 : clocks.get().epochMillis(nowNanos);
         long latest = earliest + clocks.get().uncertaintyMillis();
         long epochMillis =
-                earliest < 0 || earliest == latest ? earliest : applier.commands.chooseTime(earliest, latest, nowNanos);
+                earliest < 0 || earliest == latest ? earliest : sessions.chooseTime(earliest, latest, nowNanos);
         if (epochMillis < 0) {
             dueNanos = Math.min(dueNanos, nowNanos + SESSION_PAUSE_NANOS);
             return null;
         }
-        return command -> limiter.accept(command, epochMillis);
+        return command -> SessionFormat.limitClock(command, epochMillis);
     }
 
     private boolean rests(Turn turn, long nowNanos) {

@@ -85,7 +85,7 @@ public final class EffectExecutor<R> {
     }
 
     void configure(NodeConfig config) {
-        applier.trigger.setPolicy(config.snapshots());
+        applier.setSnapshotPolicy(config.snapshots());
     }
 
     /** Passes a message to the transport at the end of the round. The protocol tolerates duplicates. */
@@ -209,7 +209,7 @@ public final class EffectExecutor<R> {
     /** Drops the messages that wait for the disk, because the node has failed. */
     void abandon(UnaryOperator<Message> complete) {
         deferred.clear();
-        if (applier.skips.stopped) {
+        if (applier.hasFailed()) {
             // A skip needs a failure of each member, and the last one could not commit the command alone.
             raft.lastMessages().forEach(message -> send(complete.apply(message)));
         }

@@ -50,8 +50,8 @@ public final class SkipSurvey implements Duty {
     private long roundEndNanos;
     private long warnAtNanos = Long.MIN_VALUE;
 
-    public SkipSurvey(SkipWait wait, Applier<?> applier, Inbox<?> inbox) {
-        this.wait = wait;
+    public SkipSurvey(Applier<?> applier, Inbox<?> inbox) {
+        this.wait = applier.skipWait();
         this.applier = applier;
         this.inbox = inbox;
     }

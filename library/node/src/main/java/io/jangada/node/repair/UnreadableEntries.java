@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node running whose disk cannot read an entry. The node fetches the entry if its state machine or a follower
- * needs it, and removes it from the log with a snapshot. Only for the thread of the loop.
+ * needs it, and removes it from the log with a snapshot. It also replaces an unreadable snapshot. Only for the thread
+ * of the loop.
  */
 public final class UnreadableEntries implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadableEntries.class);
@@ -81,6 +82,9 @@ public final class UnreadableEntries implements Duty {
     @Override
     public long run(Turn turn) {
         long nowNanos = turn.nowNanos();
+        if (background.pollUnreadableSnapshot()) {
+            applier.takeSnapshot();
+        }
         for (var failure = background.pollUnreadable(); failure != null; failure = background.pollUnreadable()) {
             requestedIndex = Math.max(requestedIndex, failure.index);
             found(failure, turn);
@@ -154,7 +158,7 @@ public final class UnreadableEntries implements Duty {
         } else if (damagedIndex <= applier.appliedIndex() && nowNanos >= snapshotAtNanos) {
             damagedIndex = 0;
             snapshotAtNanos = nowNanos + PAUSE_TIMEOUTS * turn.electionNanos();
-            applier.trigger.request().thenRun(applier.trigger::shrinkLog);
+            applier.takeSnapshot().thenRun(applier::shrinkLog);
         }
     }
 }

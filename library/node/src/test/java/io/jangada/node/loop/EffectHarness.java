@@ -24,9 +24,6 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.apply.EntrySkips;
-import io.jangada.node.apply.SkipWait;
-import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.Stores;
 import io.jangada.node.compare.ComparisonBudget;
@@ -91,20 +88,13 @@ public final class EffectHarness {
         Meters meters = new Meters(ports.clock(), null);
         LocalDigests digests = new LocalDigests(machine, inbox::wake, ports.clock());
         Stores stores = new Stores(storage, snapshots, ports.clock());
-        background = new BackgroundWorker(stores.log(), snapshots, inbox, observers, meters, () -> {});
+        background = new BackgroundWorker(stores.log(), snapshots, inbox, observers, meters);
         FolderMarks marks = new FolderMarks(null, background::submit, inbox);
-        SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests);
-        SnapshotTrigger trigger = new SnapshotTrigger(
-                machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
+        SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters, digests, null);
         journal = new Journal(storage, inbox, meters, () -> 0);
+        var used = new Applier.Parts(stores, marks, digests, writer, meters);
         applier = new Applier<>(
-                machine,
-                stores,
-                inbox,
-                trigger,
-                recovery,
-                meters,
-                new EntrySkips(config.group(), SELF, stores, new SkipWait(inbox), marks));
+                config.withSnapshots(SnapshotPolicy.ON_REQUEST), machine, recovery, raft.membershipAt(0), inbox, used);
         Connections connections = new Connections(config.group(), raft, ports.transport(), inbox);
         Standing standing = new Standing(raft, null, marks, connections, applier, Runnable::run, nowNanos);
         var parts = new ReplicaChecks.Parts(
