@@ -146,7 +146,7 @@ final class NodeWiring<R extends @Nullable Object> {
         // Ids must differ between nodes and runs, even if their seeds are close together.
         long firstId = new SplittableRandom(seed).nextLong() >>> 2;
         this.config = new CurrentConfig(initial, host != null, next -> inbox.report(new Inbox.Reconfigured(next)));
-        this.requests = new OpenRequests<>(initial, (seed << 32) + 1);
+        this.requests = workers.requests();
 
         Connections connections = new Connections(initial.group(), raft, transport, inbox);
         OwnReport own = setup == null

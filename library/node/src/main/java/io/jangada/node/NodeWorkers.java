@@ -21,6 +21,7 @@ import io.jangada.node.host.GroupTransport;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.request.OpenRequests;
 import io.jangada.node.thread.CallbackExecutor;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 record NodeWorkers<R extends @Nullable Object>(
         Clock clock,
         Inbox<R> inbox,
+        OpenRequests<R> requests,
         CallbackExecutor callbacks,
         Observers observers,
         Meters meters,
@@ -50,7 +52,9 @@ record NodeWorkers<R extends @Nullable Object>(
             @Nullable InstanceSetup setup) {
         Clock clock = ports.clock();
         CallbackExecutor callbacks = new CallbackExecutor(host == null ? null : config.group());
-        Inbox<R> inbox = new Inbox<>(config.inboxCapacity(), host == null ? null : host.memory());
+        OpenRequests<R> requests = new OpenRequests<>(config, (seed << 32) + 1);
+        Inbox<R> inbox = new Inbox<>(
+                config.inboxCapacity(), host == null ? null : host.memory(), requests.proposals()::memoryBytes);
         Observers observers = new Observers(callbacks);
         Meters meters = new Meters(clock, callbacks.group());
 
@@ -75,12 +79,15 @@ record NodeWorkers<R extends @Nullable Object>(
                 start.recovered().snapshot());
         var background = new BackgroundWorker(stores.log(), ports.snapshots(), inbox, observers, meters);
         FolderMarks marks = new FolderMarks(setup == null ? null : setup.folder(), background::submit, inbox);
-        Journal journal = new Journal(ports.storage(), inbox, meters, clock);
+        Journal journal = host == null
+                ? new Journal(ports.storage(), inbox, meters, clock)
+                : host.journalFor(ports.storage(), inbox, meters, clock);
         var used = new Applier.Parts(stores, marks, digests, snapshots, meters);
         Applier<R> applier = new Applier<>(config, stateMachine, start, membership, inbox, used);
         return new NodeWorkers<>(
                 clock,
                 inbox,
+                requests,
                 callbacks,
                 observers,
                 meters,

@@ -7,7 +7,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 
 /** Passes messages through the inbox on one thread. */
 public class InboxBenchmark extends PartBenchmark {
-    private final Inbox<Boolean> inbox = new Inbox<>(4_096, null);
+    private final Inbox<Boolean> inbox = new Inbox<>(4_096);
     private final Message message = AppendResponse.matched(FOLLOWER, LEADER, 1, 1);
 
     @Benchmark

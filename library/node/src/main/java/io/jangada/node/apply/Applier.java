@@ -41,7 +41,7 @@ public final class Applier<R> extends SignalledWorker {
 
     private final UserCalls calls = new UserCalls();
     private final ApplyQueue<R> queue = new ApplyQueue<>();
-    private final AtomicLong entryBytes = new AtomicLong();
+    private final AtomicLong entryBytes;
     private final Stores ports;
     private final Inbox<R> inbox;
     private final SkipWait skipWait;
@@ -66,6 +66,7 @@ public final class Applier<R> extends SignalledWorker {
         SnapshotWorker writer = parts.writer();
         this.ports = parts.stores();
         this.inbox = inbox;
+        this.entryBytes = inbox.memory().entryBytes();
         this.skipWait = new SkipWait(inbox);
         this.skips = new EntrySkips(config, ports, start, skipWait, parts.marks());
         this.sessions = new SessionChecks(stateMachine, ports.storage(), start, inbox, parts.marks());

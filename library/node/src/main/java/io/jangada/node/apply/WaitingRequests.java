@@ -46,7 +46,7 @@ final class WaitingRequests<R> {
     private final List<Result<R>> results = new ArrayList<>();
     private final Queue<Request.Read<?>> reads =
             new PriorityQueue<>(Comparator.comparingLong((Request.Read<?> read) -> read.readIndex));
-    private final AtomicInteger readCount = new AtomicInteger();
+    private final AtomicInteger readCount;
     private volatile boolean deliveryDue;
     private boolean delivering;
     private Request.@Nullable Read<?> running;
@@ -55,6 +55,7 @@ final class WaitingRequests<R> {
         this.calls = calls;
         this.clock = clock;
         this.inbox = inbox;
+        this.readCount = inbox.memory().waitingReads();
         this.stages = new CommandStages(meters);
     }
 

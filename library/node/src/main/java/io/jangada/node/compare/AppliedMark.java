@@ -19,22 +19,47 @@ import org.slf4j.LoggerFactory;
 final class AppliedMark {
     private static final Logger LOG = LoggerFactory.getLogger(AppliedMark.class);
 
-    final long index;
-    final long id;
+    private final long index;
+    private final long id;
     private final @Nullable StateSnapshot state;
 
     /** Publishes the digest and the cost. */
-    volatile Kind progress;
+    private volatile Kind progress;
 
-    long digest;
-    long costNanos;
-    volatile boolean superseded;
+    private long digest;
+    private long costNanos;
+    private volatile boolean superseded;
 
     AppliedMark(long index, long id, @Nullable StateSnapshot state) {
         this.index = index;
         this.id = id;
         this.state = state;
         this.progress = state == null ? Kind.NO_DIGEST : Kind.COMPUTING;
+    }
+
+    long index() {
+        return index;
+    }
+
+    long id() {
+        return id;
+    }
+
+    Kind progress() {
+        return progress;
+    }
+
+    long digest() {
+        return digest;
+    }
+
+    long costNanos() {
+        return costNanos;
+    }
+
+    /** Cancels the digest, because a later mark has arrived. */
+    void supersede() {
+        superseded = true;
     }
 
     /** Computes the digest and closes the state. A failure ends only this digest. */

@@ -27,7 +27,7 @@ public final class ComparisonBudget {
 
     /** Returns whether another group computes its digest. Each further one would hold a state in memory. */
     synchronized boolean isBusy(@Nullable AppliedMark own, long nowNanos) {
-        return latest != null && latest != own && latest.progress == Kind.COMPUTING && nowNanos < awaitedUntilNanos;
+        return latest != null && latest != own && latest.progress() == Kind.COMPUTING && nowNanos < awaitedUntilNanos;
     }
 
     /** Returns whether a group may warn of a missing comparison, which an upgrade causes in thousands at once. */

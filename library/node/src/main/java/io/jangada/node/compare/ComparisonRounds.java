@@ -74,9 +74,9 @@ final class ComparisonRounds {
     }
 
     private long costNanos(SnapshotStore snapshots) {
-        AppliedMark latest = local.latest;
-        return latest != null && latest.progress == Kind.DIGEST
-                ? latest.costNanos
+        AppliedMark latest = local.latest();
+        return latest != null && latest.progress() == Kind.DIGEST
+                ? latest.costNanos()
                 : NANOS_PER_BYTE
                         * snapshots.newest().map(SnapshotMeta::sizeBytes).orElse(0L);
     }
@@ -111,7 +111,7 @@ final class ComparisonRounds {
     void judge(Turn turn) {
         forgetFormer(turn.members());
         if (exchange.hasNewMark()) {
-            budget.started(local.latest, turn.nowNanos() + 5 * turn.electionNanos());
+            budget.started(local.latest(), turn.nowNanos() + 5 * turn.electionNanos());
         }
         if (exchange.isOpen()) {
             busyAtNanos = turn.nowNanos();
@@ -168,7 +168,8 @@ final class ComparisonRounds {
         StateComparison known = published;
         StateComparison found = divergence.current();
         if (found == null && verdict.isOutvoted()) {
-            found = new StateComparison(local.loadedIndex, List.of(turn.self()), List.of(turn.self()), true, List.of());
+            found = new StateComparison(
+                    local.loadedIndex(), List.of(turn.self()), List.of(turn.self()), true, List.of());
         }
         published = found;
         if (!Objects.equals(known, found)) {
@@ -185,7 +186,7 @@ final class ComparisonRounds {
         RaftStatus status = turn.status();
         runTimers(status, turn);
         long dueNanos = Math.min(afterLoad.dueNanos(), routine.dueNanos());
-        long afterIndex = local.loadedIndex;
+        long afterIndex = local.loadedIndex();
         for (int i = 0; i < waiting.size(); i++) {
             Waiting each = waiting.get(i);
             dueNanos = Math.min(dueNanos, each.deadlineNanos);
@@ -207,21 +208,21 @@ final class ComparisonRounds {
 
     /** A group whose state is compared and does not change has no timer, so it stays idle. */
     private void runTimers(RaftStatus status, Turn turn) {
-        boolean possible = local.supported
+        boolean possible = local.isSupported()
                 && !status.leader().isNone()
                 && members.voters().size() + members.learners().size() > 1;
-        boolean due = verdict.isAwaited() || (verdict.neededIndex() >= 0 && comparedIndex < local.loadedIndex);
-        boolean loaded = due && possible && local.hasState && !StatePeers.isTooOld(turn, status.leader());
-        if (due && !loaded && local.probed && !status.leader().isNone()) {
+        boolean due = verdict.isAwaited() || (verdict.neededIndex() >= 0 && comparedIndex < local.loadedIndex());
+        boolean loaded = due && possible && local.hasState() && !StatePeers.isTooOld(turn, status.leader());
+        if (due && !loaded && local.isProbed() && !status.leader().isNone()) {
             // Without digests, a state or a second member, there is nothing to compare.
-            boolean tooOld = possible && local.hasState;
+            boolean tooOld = possible && local.hasState();
             verdict.impossible(tooOld ? "its leader runs a release before 0.5.0. Upgrade it" : null);
         }
-        if (afterLoad.fires(loaded, local.latest, turn) && verdict.beginAttempt()) {
-            long afterIndex = Math.max(Math.max(local.loadedIndex, comparedIndex), verdict.neededIndex());
+        if (afterLoad.fires(loaded, local.latest(), turn) && verdict.beginAttempt()) {
+            long afterIndex = Math.max(Math.max(local.loadedIndex(), comparedIndex), verdict.neededIndex());
             request(afterIndex, Long.MAX_VALUE, turn, (result, ended) -> verdict.attemptEnded());
         }
-        if (routine.fires(possible && status.leads() && local.changed, null, turn)) {
+        if (routine.fires(possible && status.leads() && local.hasChanged(), null, turn)) {
             appendMark(Long.MAX_VALUE, turn);
         }
     }

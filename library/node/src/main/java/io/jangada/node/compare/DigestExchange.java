@@ -51,7 +51,7 @@ final class DigestExchange {
             if (known == null || known.notice.kind() == Kind.COMPUTING || notice.kind() == Kind.DIGEST) {
                 answers.put(notice.from(), new Answer(notice, turn.nowNanos()));
             }
-        } else if (mark != null && mark.id == notice.id()) {
+        } else if (mark != null && mark.id() == notice.id()) {
             answer(notice.from(), mark, turn);
         }
     }
@@ -63,7 +63,7 @@ final class DigestExchange {
 
     private void answer(NodeId to, AppliedMark own, Turn turn) {
         Kind kind = announced == Kind.DIGEST && verdict.isCopy() ? Kind.DIGEST_OF_COPY : announced;
-        StatePeers.send(turn, to, kind, own.id, local.format, announced == Kind.DIGEST ? own.digest : 0);
+        StatePeers.send(turn, to, kind, own.id(), local.format(), announced == Kind.DIGEST ? own.digest() : 0);
     }
 
     /** Discards the digest of a replica that has left the group. */
@@ -74,14 +74,14 @@ final class DigestExchange {
 
     /** Returns whether the applier has reached a mark that {@link #advance} has not seen. */
     boolean hasNewMark() {
-        return local.latest != mark;
+        return local.latest() != mark;
     }
 
     /** Sends the due notices. Returns the comparison so far, or null while this node lacks its own result. */
     @Nullable
     StateComparison advance(Turn turn) {
         if (hasNewMark()) {
-            mark = local.latest;
+            mark = local.latest();
             digests.clear();
             copies.clear();
             announced = Kind.COMPUTING;
@@ -93,9 +93,9 @@ final class DigestExchange {
         if (own == null) {
             return null;
         }
-        if (announced != own.progress) {
-            announced = own.progress;
-            endNanos = turn.nowNanos() + SLOW_TIMEOUTS * turn.electionNanos() + 10 * own.costNanos;
+        if (announced != own.progress()) {
+            announced = own.progress();
+            endNanos = turn.nowNanos() + SLOW_TIMEOUTS * turn.electionNanos() + 10 * own.costNanos();
             StatePeers.peers(turn).forEach(peer -> answer(peer, own, turn));
         }
         List<NodeId> awaited = StatePeers.peers(turn).stream()
@@ -104,13 +104,13 @@ final class DigestExchange {
         open &= announced == Kind.COMPUTING || (!awaited.isEmpty() && turn.nowNanos() - endNanos < 0);
         if (open && turn.nowNanos() - queryAtNanos >= 0) {
             queryAtNanos = turn.retryAtNanos();
-            awaited.forEach(peer -> StatePeers.send(turn, peer, Kind.DIGEST_QUERY, own.id, 0, 0));
+            awaited.forEach(peer -> StatePeers.send(turn, peer, Kind.DIGEST_QUERY, own.id(), 0, 0));
         }
         return compare(own, turn);
     }
 
     private boolean isAwaited(NodeId peer, AppliedMark own, Turn turn) {
-        Answer answer = answerOf(peer, own.id);
+        Answer answer = answerOf(peer, own.id());
         if (answer == null) {
             return turn.nowNanos() - startNanos < turn.patienceNanos()
                     && !StatePeers.isTooOld(turn, peer)
@@ -121,20 +121,20 @@ final class DigestExchange {
 
     private @Nullable StateComparison compare(AppliedMark own, Turn turn) {
         for (NodeId peer : StatePeers.peers(turn)) {
-            Answer answer = answerOf(peer, own.id);
+            Answer answer = answerOf(peer, own.id());
             Kind kind = answer == null ? Kind.UNKNOWN : answer.notice.kind();
             if (answer != null
                     && (kind == Kind.DIGEST || kind == Kind.DIGEST_OF_COPY)
-                    && answer.notice.format() == local.format) {
+                    && answer.notice.format() == local.format()) {
                 add(peer, answer.notice.value(), kind == Kind.DIGEST_OF_COPY);
             }
         }
         if (announced == Kind.DIGEST) {
-            add(turn.self(), own.digest, verdict.isCopy());
+            add(turn.self(), own.digest(), verdict.isCopy());
         }
         return announced == Kind.COMPUTING
                 ? null
-                : Divergence.judge(own.index, turn.self(), turn.members(), digests, copies);
+                : Divergence.judge(own.index(), turn.self(), turn.members(), digests, copies);
     }
 
     private void add(NodeId member, long digest, boolean isCopy) {
@@ -146,7 +146,7 @@ final class DigestExchange {
     }
 
     long markIndex() {
-        return mark == null ? 0 : mark.index;
+        return mark == null ? 0 : mark.index();
     }
 
     /** Returns whether a majority, with its copies, has another digest than this node. */
@@ -157,7 +157,7 @@ final class DigestExchange {
 
     /** Returns the members that could have answered for the current mark, but have not. */
     List<NodeId> silent(Turn turn) {
-        long id = mark == null ? 0 : mark.id;
+        long id = mark == null ? 0 : mark.id();
         return StatePeers.peers(turn).stream()
                 .filter(peer ->
                         answerOf(peer, id) == null && !digests.containsKey(peer) && !StatePeers.isTooOld(turn, peer))
@@ -170,7 +170,7 @@ final class DigestExchange {
             return "its own digest has failed. Correct stateForDigest";
         }
         boolean otherFormat = answers.values().stream()
-                .anyMatch(answer -> answer.notice.kind() != Kind.NO_DIGEST && answer.notice.format() != local.format);
+                .anyMatch(answer -> answer.notice.kind() != Kind.NO_DIGEST && answer.notice.format() != local.format());
         return otherFormat
                 ? "the other members have another digestFormat(), whose default is stateMachineVersion(). Return a"
                         + " constant while the bytes of the digest stay the same"

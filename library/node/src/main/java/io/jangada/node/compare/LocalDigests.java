@@ -31,18 +31,18 @@ public final class LocalDigests {
     }
 
     private final int version;
-    final int format;
+    private final int format;
 
     /** True if the state machine is known to supply digests. */
-    volatile boolean supported;
+    private volatile boolean supported;
 
     /** True if entries may have changed the state since the latest mark. */
-    volatile boolean changed;
+    private volatile boolean changed;
 
     /** The index of the latest state that has come from the disk or from another member. */
-    volatile long loadedIndex;
+    private volatile long loadedIndex;
 
-    volatile @Nullable AppliedMark latest;
+    private volatile @Nullable AppliedMark latest;
 
     private final StateMachine<?> machine;
     private final Runnable wakeLoop;
@@ -50,10 +50,10 @@ public final class LocalDigests {
     private final AtomicReference<@Nullable AppliedMark> waiting = new AtomicReference<>();
 
     /** True if {@link #supported} is known. */
-    volatile boolean probed;
+    private volatile boolean probed;
 
     /** False while the state machine has got no command and no snapshot. */
-    volatile boolean hasState;
+    private volatile boolean hasState;
 
     public LocalDigests(StateMachine<?> machine, Runnable wakeLoop, Clock clock) {
         this.machine = machine;
@@ -64,6 +64,35 @@ public final class LocalDigests {
         if (version < 0) {
             throw new IllegalArgumentException("stateMachineVersion() is " + version + "; it must be 0 or more");
         }
+    }
+
+    int format() {
+        return format;
+    }
+
+    boolean isSupported() {
+        return supported;
+    }
+
+    boolean hasChanged() {
+        return changed;
+    }
+
+    long loadedIndex() {
+        return loadedIndex;
+    }
+
+    @Nullable
+    AppliedMark latest() {
+        return latest;
+    }
+
+    boolean isProbed() {
+        return probed;
+    }
+
+    boolean hasState() {
+        return hasState;
     }
 
     public int version() {
@@ -128,7 +157,7 @@ public final class LocalDigests {
     public void take(Entry entry, UserCalls calls) {
         AppliedMark previous = latest;
         if (previous != null) {
-            previous.superseded = true;
+            previous.supersede();
         }
         AppliedMark next = new AppliedMark(
                 entry.index(), entry.markId().orElseThrow(), stateOf(calls).orElse(null));

@@ -75,7 +75,7 @@ public final class ReplicaChecks implements Duty {
     public CompletableFuture<StateComparison> compare(long deadlineNanos, Consumer<Request.Read<?>> reader) {
         return afterRead(deadlineNanos, reader, (future, turn) -> {
             long index = turn.status().commitIndex();
-            if (local.supported && !StatePeers.isTooOld(turn, turn.status().leader())) {
+            if (local.isSupported() && !StatePeers.isTooOld(turn, turn.status().leader())) {
                 comparisons.request(index, deadlineNanos, turn, (result, ended) -> finish(future, result));
             } else {
                 future.succeed(Divergence.judge(index, turn.self(), turn.members(), Map.of(), Set.of()));
@@ -130,7 +130,7 @@ public final class ReplicaChecks implements Duty {
 
     /** Returns whether a later {@link #run} reads this piece of a snapshot. Only for the thread of the loop. */
     public boolean holds(Effects.ReadChunk chunk) {
-        if (!local.supported) {
+        if (!local.isSupported()) {
             return false;
         }
         gate.hold(chunk);
@@ -144,7 +144,7 @@ public final class ReplicaChecks implements Duty {
 
     /** Records that the state may become a copy. Call it before a piece is stored. Only for the thread of the loop. */
     public void receivesSnapshot(long index) {
-        if (!local.probed || local.supported) {
+        if (!local.isProbed() || local.isSupported()) {
             comparisons.verdict().receivesSnapshot(index);
         }
     }

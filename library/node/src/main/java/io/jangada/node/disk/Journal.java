@@ -42,9 +42,9 @@ public final class Journal extends SignalledWorker {
     private final WriteTimer timer;
     private final Checkpoints checkpoints;
     private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(64);
-    private volatile @Nullable Runnable whenSpaceIsLow;
-    private volatile @Nullable WorkerRunner sharedRunner;
-    private RecentDelays syncs = new RecentDelays();
+    private final @Nullable Runnable whenSpaceIsLow;
+    private final @Nullable WorkerRunner sharedRunner;
+    private final RecentDelays syncs;
     private boolean failed;
     /** The last batch that the current step has written, or 0. */
     private long lastWritten;
@@ -56,32 +56,35 @@ public final class Journal extends SignalledWorker {
     private long reportedAtNanos;
 
     public Journal(Storage storage, Inbox<?> inbox, Meters meters, Clock clock) {
+        this(storage, inbox, meters, clock, null, null);
+    }
+
+    /**
+     * Creates the journal of a group on a host.
+     *
+     * @param host runs the steps if the storage shares its syncs
+     * @param whenSpaceIsLow if present, an idle journal with ample space measures it only after {@link #wake}
+     */
+    public Journal(
+            Storage storage,
+            Inbox<?> inbox,
+            Meters meters,
+            Clock clock,
+            @Nullable SharedJournal host,
+            @Nullable Runnable whenSpaceIsLow) {
         super("journal");
         this.storage = storage;
         this.inbox = inbox;
         this.clock = clock;
         this.timer = new WriteTimer(meters);
         this.checkpoints = new Checkpoints(storage, clock);
+        this.whenSpaceIsLow = whenSpaceIsLow;
+        SharedJournal shared = storage.sharesSync() ? host : null;
+        this.syncs = shared == null ? new RecentDelays() : shared.syncs();
+        this.sharedRunner = shared == null ? null : shared.add(this, null, clock, Rounds.Placement.IN_ROUNDS);
     }
 
-    /**
-     * Ends the measurements of an idle journal while it has ample space. The caller requests them with {@link #wake}.
-     *
-     * @param whenLow runs when the space becomes low
-     */
-    public void measureOnRequest(Runnable whenLow) {
-        whenSpaceIsLow = whenLow;
-    }
-
-    /** Leaves the steps to the journal of the host, if the storage shares its syncs. Call it before the start. */
-    public void joinIfShared(SharedJournal host) {
-        if (storage.sharesSync()) {
-            sharedRunner = host.add(this, null, clock, Rounds.Placement.IN_ROUNDS);
-            syncs = host.syncs;
-        }
-    }
-
-    /** Returns the durations of the syncs. Call it after {@link #joinIfShared}. */
+    /** Returns the durations of the syncs. */
     public RecentDelays syncs() {
         return syncs;
     }
@@ -199,7 +202,7 @@ public final class Journal extends SignalledWorker {
 
     /** Returns the time of the next measurement. A storage without limits is measured only once. */
     private long measureSpace(long nowNanos) {
-        Runnable whenLow = whenSpaceIsLow;
+
         if (!measured || (!space.isUnlimited() && nowNanos - measuredAtNanos >= SPACE_INTERVAL_BUSY_NANOS)) {
             StorageSpace previous = space;
             StorageSpace current = storage.space();
@@ -211,11 +214,11 @@ public final class Journal extends SignalledWorker {
                 reportedAtNanos = nowNanos;
                 inbox.report(new Inbox.Space(space));
             }
-            if (whenLow != null && previous.level() == SpaceLevel.AMPLE && space.level() != SpaceLevel.AMPLE) {
-                whenLow.run();
+            if (whenSpaceIsLow != null && previous.level() == SpaceLevel.AMPLE && space.level() != SpaceLevel.AMPLE) {
+                whenSpaceIsLow.run();
             }
         }
-        boolean onRequest = whenLow != null && space.level() == SpaceLevel.AMPLE;
+        boolean onRequest = whenSpaceIsLow != null && space.level() == SpaceLevel.AMPLE;
         return space.isUnlimited() || onRequest ? Long.MAX_VALUE : measuredAtNanos + SPACE_INTERVAL_IDLE_NANOS;
     }
 }

@@ -23,7 +23,7 @@ public final class SharedJournal extends Rounds {
      */
     private static final long BUSY_DELAY_NANOS = 400_000_000;
 
-    final RecentDelays syncs = new RecentDelays();
+    private final RecentDelays syncs = new RecentDelays();
     private final Clock time;
 
     private volatile LongUnaryOperator reclaim = nowNanos -> Long.MAX_VALUE;
@@ -35,6 +35,10 @@ public final class SharedJournal extends Rounds {
     public SharedJournal(Clock clock) {
         super("journal", clock);
         this.time = clock;
+    }
+
+    RecentDelays syncs() {
+        return syncs;
     }
 
     /** Sets the work that ends each round. It gets the time, and returns a deadline as {@link #runOnce} does. */

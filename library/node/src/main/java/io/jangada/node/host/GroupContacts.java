@@ -158,7 +158,7 @@ final class GroupContacts {
             }
             // On a slow link, the current row can wait after a large message, so its bytes count as contact.
             boolean rowMayWait = !agrees && !leaderConfirmed && awaitsRow(member, host);
-            OptionalLong backlogAtNanos = rowMayWait ? host.arrivals.backlogAtNanos() : OptionalLong.empty();
+            OptionalLong backlogAtNanos = rowMayWait ? host.arrivals().backlogAtNanos() : OptionalLong.empty();
             if (backlogAtNanos.isPresent()
                     && nowNanos - backlogAtNanos.getAsLong() < timing().electionTimeoutMinNanos()) {
                 pass(member, backlogAtNanos.getAsLong(), action);
@@ -183,7 +183,7 @@ final class GroupContacts {
      * election timeout, so that the bytes of other groups cannot hide a stopped node.
      */
     private boolean awaitsRow(NodeId member, PeerHost host) {
-        long arrived = host.arrivals.count();
+        long arrived = host.arrivals().count();
         long waited = arrived - awaitedSince.computeIfAbsent(member, key -> arrived) - host.tableWaits();
         return waited * timing().heartbeatIntervalNanos() < timing().electionTimeoutMinNanos();
     }

@@ -4,7 +4,9 @@ import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.ForwardingReceiver;
 import io.jangada.api.internal.ReadsExtensions;
+import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.MessageReceiver;
+import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.message.ExtensionCodec;
@@ -24,6 +26,7 @@ import io.jangada.node.life.Standing;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.memory.HostMemory;
+import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.RecentDelays;
 import io.jangada.node.observe.Slowness;
 import io.jangada.node.request.Inbox;
@@ -64,7 +67,7 @@ public final class GroupTransport implements Transport {
     }
 
     public ComparisonBudget budget() {
-        return groups.budget;
+        return groups.budget();
     }
 
     public HostMemory memory() {
@@ -75,7 +78,7 @@ public final class GroupTransport implements Transport {
      * Returns how late the loops of this host run. Its heartbeats measure that, because they do not wait for groups.
      */
     public RecentDelays lateness() {
-        return groups.loopLag().pauses;
+        return groups.loopLag().pauses();
     }
 
     /** Returns whether the heartbeats show that a member has recovered the group. Only for the thread of the loop. */
@@ -83,10 +86,13 @@ public final class GroupTransport implements Transport {
         return contacts.seesSuccessor();
     }
 
+    public Journal journalFor(Storage storage, Inbox<?> inbox, Meters meters, Clock clock) {
+        return new Journal(storage, inbox, meters, clock, groups.journal(), groups::spaceIsLow);
+    }
+
     /** Returns the timers for the event loop of this group. */
     public LoopTimers timersFor(Parts parts) {
-        parts.journal.measureOnRequest(groups::spaceIsLow);
-        parts.journal.joinIfShared(groups.journal());
+
         leadership.attach(parts.inbox);
         HostedLoop hosted = new HostedLoop(parts, contacts, leadership, groups.loopLag());
         groups.add(id, hosted);

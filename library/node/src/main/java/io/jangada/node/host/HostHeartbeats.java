@@ -186,7 +186,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     @Override
     public long runOnce(long nowNanos) {
         if (nowNanos - nextNanos >= 0) {
-            groups.loopLag().pauses.add(nowNanos - nextNanos, nowNanos);
+            groups.loopLag().pauses().add(nowNanos - nextNanos, nowNanos);
             nextNanos = nowNanos + timing.heartbeatIntervalNanos();
             long lagNanos = groups.loopLag().nanos(nowNanos);
             lagNanos = lagNanos < timing.heartbeatIntervalNanos() ? 0 : lagNanos;

@@ -29,7 +29,7 @@ public final class HostedGroups extends SignalledWorker {
     private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
-    final ComparisonBudget budget = new ComparisonBudget();
+    private final ComparisonBudget budget = new ComparisonBudget();
     private final HostMemory memory = new HostMemory();
     private final SharedJournal journal;
     private final LoopLag loopLag;
@@ -43,6 +43,10 @@ public final class HostedGroups extends SignalledWorker {
         journal = new SharedJournal(clock);
         nextNanos = clock.nanoTime();
         loopLag = new LoopLag(nextNanos);
+    }
+
+    ComparisonBudget budget() {
+        return budget;
     }
 
     public HostMemory memory() {

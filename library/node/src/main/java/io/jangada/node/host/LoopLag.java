@@ -18,7 +18,7 @@ final class LoopLag {
     private static final int TURNS_OF_AN_ELECTION = 4;
 
     /** The delays of the whole process. */
-    final RecentDelays pauses = new RecentDelays();
+    private final RecentDelays pauses = new RecentDelays();
 
     private volatile long probeDueNanos;
     private volatile long lagNanos;
@@ -28,6 +28,10 @@ final class LoopLag {
     LoopLag(long nowNanos) {
         probeDueNanos = nowNanos;
         turnedAtNanos = nowNanos;
+    }
+
+    RecentDelays pauses() {
+        return pauses;
     }
 
     /** Runs on a thread of the loops. Returns the time of the next call. */

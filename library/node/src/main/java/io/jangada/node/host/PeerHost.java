@@ -22,7 +22,7 @@ final class PeerHost {
     /** A table waits one interval for its acknowledgement for this many rows. After that, it counts as lost. */
     private static final int ROWS_PER_WAIT = 250;
 
-    final HeartbeatArrivals arrivals = new HeartbeatArrivals();
+    private final HeartbeatArrivals arrivals = new HeartbeatArrivals();
 
     private final NodeId id;
     private final Consumer<GroupId> changed;
@@ -52,6 +52,10 @@ final class PeerHost {
     PeerHost(NodeId id, Consumer<GroupId> changed) {
         this.id = id;
         this.changed = changed;
+    }
+
+    HeartbeatArrivals arrivals() {
+        return arrivals;
     }
 
     /** Returns null if the host is silent or does not run the group. */

@@ -57,12 +57,6 @@ public final class CommandAdmission {
         boolean raised = limits.maxUncommittedBytes() > Limits.DEFAULT.maxUncommittedBytes();
         this.heapBytes = raised ? Long.MAX_VALUE : Runtime.getRuntime().maxMemory() / 3;
         this.rejectedAtNanos = clock.nanoTime() - OVERLOAD_NANOS;
-        inbox.memory().measureWith(this::queuedBytes);
-    }
-
-    private long queuedBytes() {
-        long requests = (long) open.size() + applier.waitingReads();
-        return inbox.requestBytes() + open.weight() + applier.entryBytes() + requests * GroupMemory.REQUEST_BYTES;
     }
 
     /**

@@ -9,6 +9,7 @@ import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,20 +26,28 @@ public final class GroupMemory {
     /** The content of the messages that wait for the loop, and of the pieces of snapshots that wait for the disk. */
     private final AtomicLong receivedBytes = new AtomicLong();
 
-    private LongSupplier queuedBytes = () -> 0;
+    private final AtomicLong entryBytes = new AtomicLong();
+    private final AtomicInteger waitingReads = new AtomicInteger();
+    private final LongSupplier queuedBytes;
     private volatile long logBytes;
     private long openReads;
     private long countedBytes;
     private boolean closed;
 
     /** @param host null if the node runs on no host, so that only its own limits apply */
-    public GroupMemory(@Nullable HostMemory host) {
+    public GroupMemory(@Nullable HostMemory host, LongSupplier queuedBytes) {
+        this.queuedBytes = queuedBytes;
         this.host = host;
     }
 
-    /** Sets the source of the bytes in the queues of requests and of the state machine. It must be thread-safe. */
-    public synchronized void measureWith(LongSupplier bytes) {
-        queuedBytes = bytes;
+    /** Returns the counter for the weight of the entries that wait for the state machine. */
+    public AtomicLong entryBytes() {
+        return entryBytes;
+    }
+
+    /** Returns the counter for the reads that wait for the state machine. */
+    public AtomicInteger waitingReads() {
+        return waitingReads;
     }
 
     /** Returns whether entries must be read from the disk instead of waiting in memory. */
@@ -65,7 +74,7 @@ public final class GroupMemory {
             }
             count(host, own);
         }
-        host.rejectedRequests.increment();
+        host.requestRejected();
         return false;
     }
 
@@ -85,7 +94,7 @@ public final class GroupMemory {
         }
         // Only these bytes become free without further messages.
         if (receivedBytes.get() + logBytes >= host.freeForMessages()) {
-            host.droppedMessages.increment();
+            host.messageDropped();
             return false;
         }
         receivedBytes.addAndGet(bytes);
@@ -158,7 +167,11 @@ public final class GroupMemory {
             return 0;
         }
         synchronized (this) {
-            long bytes = queuedBytes.getAsLong() + receivedBytes.get() + logBytes + openReads * REQUEST_BYTES;
+            long bytes = queuedBytes.getAsLong()
+                    + entryBytes.get()
+                    + receivedBytes.get()
+                    + logBytes
+                    + (openReads + waitingReads.get()) * REQUEST_BYTES;
             count(host, bytes);
             return bytes;
         }

@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
  */
 public final class HostMemory {
     private final AtomicLong usedBytes = new AtomicLong();
-    final LongAdder rejectedRequests = new LongAdder();
-    final LongAdder droppedMessages = new LongAdder();
+    private final LongAdder rejectedRequests = new LongAdder();
+    private final LongAdder droppedMessages = new LongAdder();
     private volatile long limitBytes = Long.MAX_VALUE;
     private volatile long reservedBytes;
     private volatile LongSupplier reservedInUse = () -> 0;
@@ -33,6 +33,14 @@ public final class HostMemory {
     public void reserve(long bytes, LongSupplier inUse) {
         reservedBytes = bytes;
         reservedInUse = inUse;
+    }
+
+    void requestRejected() {
+        rejectedRequests.increment();
+    }
+
+    void messageDropped() {
+        droppedMessages.increment();
     }
 
     public HostStatus.Memory status() {

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscChunkedAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
@@ -85,10 +86,17 @@ public final class Inbox<R> {
 
     private volatile Runnable signal = () -> {};
 
-    /** @param host null if the node runs on no host. A host has many nodes, so their queues start small. */
-    public Inbox(int capacity, @Nullable HostMemory host) {
+    public Inbox(int capacity) {
+        this(capacity, null, () -> 0);
+    }
+
+    /**
+     * @param host null if the node runs on no host. A host has many nodes, so their queues start small.
+     * @param openBytes returns the memory of the commands that have left this inbox; thread-safe
+     */
+    public Inbox(int capacity, @Nullable HostMemory host, LongSupplier openBytes) {
         boolean growing = host != null;
-        this.memory = new GroupMemory(host);
+        this.memory = new GroupMemory(host, () -> requestBytes() + openBytes.getAsLong());
         reads = queue(capacity, growing);
         messages = queue(capacity, growing);
     }
@@ -127,7 +135,7 @@ public final class Inbox<R> {
     }
 
     /** Returns the memory of the queued commands and reads. */
-    public long requestBytes() {
+    private long requestBytes() {
         return queuedBytes() + ((long) queuedCommands() + reads.size()) * GroupMemory.REQUEST_BYTES;
     }
 

@@ -16,6 +16,7 @@ import io.jangada.core.step.Effects;
 import io.jangada.core.step.Proposal;
 import io.jangada.core.step.Refusal;
 import io.jangada.node.NodeConfig;
+import io.jangada.node.memory.GroupMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -89,6 +90,11 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     @Override
     public int size() {
         return size.get();
+    }
+
+    /** Returns the memory of the commands. Thread-safe. */
+    public long memoryBytes() {
+        return weight() + (long) size() * GroupMemory.REQUEST_BYTES;
     }
 
     /** Returns the weight of their entries. Thread-safe. */

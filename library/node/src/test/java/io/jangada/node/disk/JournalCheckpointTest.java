@@ -24,7 +24,7 @@ class JournalCheckpointTest {
     private int signals;
     private long sequence;
     private final Journal journal =
-            new Journal(new RecordingStorage(), new Inbox<>(8, null), new Meters(() -> nowNanos, null), () -> nowNanos);
+            new Journal(new RecordingStorage(), new Inbox<>(8), new Meters(() -> nowNanos, null), () -> nowNanos);
 
     JournalCheckpointTest() {
         journal.onWork(() -> signals++);

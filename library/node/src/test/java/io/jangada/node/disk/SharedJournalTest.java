@@ -29,12 +29,11 @@ class SharedJournalTest implements Clock {
     }
 
     private Journal started(String name) {
-        return started(name, new Inbox<>(16, null));
+        return started(name, new Inbox<>(16));
     }
 
     private Journal started(String name, Inbox<?> inbox) {
-        Journal journal = new Journal(new RecordingLog(name, calls), inbox, new Meters(this, null), this);
-        journal.joinIfShared(shared);
+        Journal journal = new Journal(new RecordingLog(name, calls), inbox, new Meters(this, null), this, shared, null);
         requireNonNull(journal.sharedRunner()).start();
         return journal;
     }
@@ -56,7 +55,7 @@ class SharedJournalTest implements Clock {
 
     @Test
     void aLoopLearnsOfItsWriteAfterTheSync() {
-        Inbox<?> inbox = new Inbox<>(16, null);
+        Inbox<?> inbox = new Inbox<>(16);
         inbox.onWork(() -> calls.add("wake the loop"));
         started("a", inbox).submit(batch(), outbox);
         shared.runOnce(nowNanos);

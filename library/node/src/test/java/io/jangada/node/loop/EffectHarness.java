@@ -57,7 +57,7 @@ public final class EffectHarness {
     final MemoryStorage storage = new MemoryStorage();
     final MemorySnapshots snapshots = new MemorySnapshots();
     final Group.RecordingMachine machine = new Group.RecordingMachine();
-    public final Inbox<String> inbox = new Inbox<>(64, null);
+    public final Inbox<String> inbox = new Inbox<>(64);
     final List<Message> sent = new ArrayList<>();
     final List<Membership> reportedMemberships = new ArrayList<>();
     public final OpenRequests<String> requests;

@@ -14,11 +14,12 @@ class GroupMemoryTest {
         host.limitTo(8_000);
         int admitted = 0;
         for (int group = 0; group < 20; group++) {
-            admitted += new GroupMemory(host).admitsRequest(0, 1_000) ? 1 : 0;
+            admitted += new GroupMemory(host, () -> 0).admitsRequest(0, 1_000) ? 1 : 0;
         }
         assertThat(admitted).isEqualTo(6);
         assertThat(host.status().usedBytes()).isEqualTo(6_000);
-        assertThat(new GroupMemory(host).admits(new ForwardRequest(NodeId.of(1), NodeId.of(2), 1, 1, new byte[1_000])))
+        assertThat(new GroupMemory(host, () -> 0)
+                        .admits(new ForwardRequest(NodeId.of(1), NodeId.of(2), 1, 1, new byte[1_000])))
                 .isTrue();
     }
 }

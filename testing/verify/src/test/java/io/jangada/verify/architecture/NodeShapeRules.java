@@ -1,0 +1,87 @@
+package io.jangada.verify.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.lang.ArchRule;
+import java.util.Set;
+
+/** The rules that keep the parts of a node apart (decision 0052). {@link HouseRulesTest} applies them. */
+final class NodeShapeRules {
+    /** Requests and the wiring are data that parts pass on, and no parts themselves. */
+    private static final Set<String> DATA =
+            Set.of("Request", "GroupOperation", "RestoreRequest", "NodeWiring", "WorkerPool");
+
+    /**
+     * The released methods {@code Worker.onWork}, {@code LocalNode.start} and those of {@code SharedTransport} set the
+     * callbacks of these classes. A future gets its executor when a node accepts the request.
+     */
+    private static final Set<String> SET_THROUGH_THE_API =
+            Set.of("SignalledWorker", "Inbox", "CallbackExecutor", "SharedJournal", "HostMemory", "RequestFuture");
+
+    /** Released static methods and wrappers give these classes no argument that could carry the value. */
+    private static final Set<String> THREAD_LOCALS = Set.of("GroupScope", "SnapshotCalls", "SessionListener");
+
+    static final ArchRule NO_FOREIGN_FIELDS = noClasses()
+            .that()
+            .resideInAPackage("io.jangada.node..")
+            .should()
+            .accessFieldWhere(DescribedPredicate.describe("it belongs to another part", NodeShapeRules::isForeign))
+            .because("a part must be able to change its fields without a look at other parts");
+
+    static final ArchRule NO_LATE_CALLBACKS = noFields()
+            .that(DescribedPredicate.describe("hold a callback of the node", NodeShapeRules::isCallback))
+            .should()
+            .notBeFinal()
+            .because("a part gets its collaborators in its constructor");
+
+    static final ArchRule NO_THREAD_LOCALS = noFields()
+            .that(DescribedPredicate.<JavaField>describe(
+                    "have no released reason",
+                    field -> !THREAD_LOCALS.contains(outermost(field.getOwner()).getSimpleName())))
+            .should()
+            .haveRawType(ThreadLocal.class)
+            .because("an argument shows where a value comes from");
+
+    static final ArchRule NO_PART_KNOWS_THE_NODE = noClasses()
+            .that()
+            .resideInAPackage("io.jangada.node.*..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("io\\.jangada\\.node\\.(LocalNode(\\$.*)?|NodeWiring)")
+            .because("the node connects its parts, and they do not call it");
+
+    private NodeShapeRules() {}
+
+    private static JavaClass outermost(JavaClass type) {
+        return type.getEnclosingClass().map(NodeShapeRules::outermost).orElse(type);
+    }
+
+    private static boolean isForeign(JavaFieldAccess access) {
+        JavaClass owner = access.getTargetOwner();
+        boolean constant = access.getTarget()
+                .resolveMember()
+                .map(field -> field.getModifiers().contains(JavaModifier.STATIC))
+                .orElse(true);
+        return owner.getPackageName().startsWith("io.jangada.node")
+                && !constant
+                && !outermost(owner).equals(outermost(access.getOriginOwner()))
+                && !DATA.contains(outermost(owner).getSimpleName())
+                && !owner.isAssignableTo(Exception.class)
+                && !owner.isAssignableTo("jdk.jfr.Event");
+    }
+
+    private static boolean isCallback(JavaField field) {
+        String type = field.getRawType().getName();
+        return field.getOwner().getPackageName().startsWith("io.jangada.node")
+                && !SET_THROUGH_THE_API.contains(field.getOwner().getSimpleName())
+                && (type.startsWith("java.util.function.")
+                        || type.equals("java.lang.Runnable")
+                        || type.equals("java.util.concurrent.Executor"));
+    }
+}
