@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.StateSnapshot;
 import io.jangada.seeds.Seeds;
 import io.jangada.storage.PortableSnapshot;
+import io.jangada.testkit.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
@@ -29,13 +30,14 @@ final class HostOperatorsTest {
     @Test
     void aSeedAlwaysGivesTheSameRun() {
         for (long seed = 1; seed <= Seeds.count(5); seed++) {
-            assertThat(OperatorSimulation.run(seed, backups)).isEqualTo(OperatorSimulation.run(seed, backups));
+            assertThat(OperatorSimulation.run(seed, backups).trace)
+                    .isEqualTo(OperatorSimulation.run(seed, backups).trace);
         }
     }
 
     @Test
     void oneIdHasOneHistory() {
-        run(1, Seeds.count(150));
+        assertThat(run(1, Seeds.count(150))).as("lost and repeated messages").isTrue();
     }
 
     @Test
@@ -46,9 +48,13 @@ final class HostOperatorsTest {
                 Integer.getInteger("sim.count", Seeds.count(10_000)));
     }
 
-    private void run(long first, int count) {
+    /** Returns whether a seed has lost and repeated messages. */
+    private boolean run(long first, int count) {
+        boolean lostAndRepeated = false;
         for (long seed = first; seed < first + count; seed++) {
-            OperatorSimulation.run(seed, backups);
+            VirtualNetwork network = OperatorSimulation.run(seed, backups).network;
+            lostAndRepeated |= network.lost() > 0 && network.repeated() > 0;
         }
+        return lostAndRepeated;
     }
 }

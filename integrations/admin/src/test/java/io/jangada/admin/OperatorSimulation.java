@@ -39,7 +39,7 @@ final class OperatorSimulation {
     private final SimulatedTime time;
     private final Random random;
     private final Path backups;
-    private final List<SimulatedHost> hosts = new ArrayList<>();
+    private final List<SimulatedHost> hosts;
     private final List<Creation> creations = new ArrayList<>();
     private final Set<Creation> created = new LinkedHashSet<>();
     private final List<ReplicaMove> moves = new ArrayList<>();
@@ -60,17 +60,18 @@ final class OperatorSimulation {
         this.time = time;
         this.random = time.random;
         this.backups = backups;
+        this.hosts = SimulatedHost.startAll(time, random.nextInt(3, 6));
     }
 
-    /** Returns the trace of a seed that passes. */
-    static List<String> run(long seed, Path backups) {
+    /** Returns the trace and the network of a seed that passes. */
+    static SimulatedTime run(long seed, Path backups) {
         SimulatedTime time = new SimulatedTime(seed);
         try (time) {
             OperatorSimulation simulation = new OperatorSimulation(time, backups);
             simulation.runWithFaults();
             simulation.repeatCommands();
             simulation.checkAndRollBack();
-            return time.trace;
+            return time;
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
                     "-Dsim.from=" + seed + " -Dsim.count=1 fails: " + e.getMessage() + "\n"
@@ -80,11 +81,7 @@ final class OperatorSimulation {
     }
 
     private void runWithFaults() {
-        for (int id = 1, count = random.nextInt(3, 6); id <= count; id++) {
-            hosts.add(new SimulatedHost(NodeId.of(id), time, hosts));
-        }
-        hosts.forEach(SimulatedHost::start);
-        time.faultRate = pick(List.of(0.0, 0.01, 0.03, 0.06));
+        time.startFaults(pick(List.of(0.0, 0.01, 0.03, 0.06)));
         write();
         for (int left = random.nextInt(2, 5); left > 0; left--) {
             Creation creation = drawCreation();
@@ -105,7 +102,7 @@ final class OperatorSimulation {
 
     private void endFaults() {
         time.awaitTasks();
-        time.faultRate = 0;
+        time.endFaults();
         hosts.forEach(host -> host.failAfter(Long.MAX_VALUE));
         time.sleepUpTo(3_000);
         time.sleepUntil(() -> hosts.stream().allMatch(host -> host.running() != null));
@@ -260,7 +257,7 @@ final class OperatorSimulation {
                                 GROUP, MembershipChange.of(new MembershipStep.AddVoter(id, MemberInfo.UNKNOWN)));
             }
         }
-        time.faultRate = pick(List.of(0.0, 0.03, 0.15));
+        time.startFaults(pick(List.of(0.0, 0.03, 0.15)));
         operate(500, () -> rolledBack = command("rollback", admin -> admin.rollBack(GROUP, backups.resolve(ROLLBACK))));
         if (random.nextBoolean()) {
             operate(500, () -> time.scheduler.after(0, pick(hosts)::crash));

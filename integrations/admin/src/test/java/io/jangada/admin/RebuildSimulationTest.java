@@ -15,7 +15,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.seeds.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,15 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class RebuildSimulationTest {
     private static final class Hosts implements AutoCloseable {
         final SimulatedTime time;
-        final List<SimulatedHost> all = new ArrayList<>();
+        final List<SimulatedHost> all;
         final GroupAdmin admin;
 
         Hosts(long seed, int count) {
             time = new SimulatedTime(seed);
-            for (int id = 1; id <= count; id++) {
-                all.add(new SimulatedHost(NodeId.of(id), time, all));
-            }
-            all.forEach(SimulatedHost::start);
+            all = SimulatedHost.startAll(time, count);
             admin = new GroupAdmin(
                     all.stream().map(host -> "127.0.0.1:" + host.id).toList(),
                     new AdminCalls(new SimulatedCalls("operator", time, all), null),
@@ -87,7 +83,7 @@ final class RebuildSimulationTest {
         SimulatedTime time = hosts.time;
         NodeId wrong = hosts.spoil(1 + time.random.nextInt(hosts.all.size()));
         Runnable rebuild = () -> hosts.admin.rebuild(GROUP, wrong, true, hosts.all.size() == 2);
-        time.faultRate = 0.03;
+        time.startFaults(0.03);
         time.spawn(() -> {
             try {
                 rebuild.run();
@@ -98,7 +94,7 @@ final class RebuildSimulationTest {
         time.sleepUpTo(3_000);
         hosts.all.get(time.random.nextInt(hosts.all.size())).crash();
         time.awaitTasks();
-        time.faultRate = 0;
+        time.endFaults();
         hosts.all.forEach(host -> host.failAfter(Long.MAX_VALUE));
         time.sleepUntil(() -> hosts.all.stream().allMatch(host -> host.running() != null));
         boolean learner = hosts.admin.members(GROUP).membership().isLearner(wrong);

@@ -8,31 +8,28 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateMachineFactory;
 import io.jangada.api.spi.Clock;
-import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.VoteResponse;
-import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.node.LocalNode;
 import io.jangada.node.SharedTransport;
+import io.jangada.node.Worker;
 import io.jangada.storage.disk.Disk;
 import io.jangada.testkit.disk.DiskOperation;
 import io.jangada.testkit.disk.Faults;
 import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.disk.Survival;
+import io.jangada.testkit.virtual.VirtualProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A machine that runs a {@link RaftHost} with one group, on virtual time and simulated disks. */
@@ -51,30 +48,43 @@ final class SimulatedHost {
     LocalNode<?> local;
 
     private final SimulatedTime time;
-    private final List<SimulatedHost> all;
     private final boolean durable;
     private final Map<GroupId, SimDisk> disks = new LinkedHashMap<>();
     private @Nullable Run run;
     private long operationsLeft = Long.MAX_VALUE;
 
-    SimulatedHost(NodeId id, SimulatedTime time, List<SimulatedHost> all) {
+    private SimulatedHost(NodeId id, SimulatedTime time) {
         this.id = id;
         this.time = time;
-        this.all = all;
         this.durable = time.random.nextBoolean();
+    }
+
+    /** Starts hosts with the ids from 1. */
+    static List<SimulatedHost> startAll(SimulatedTime time, int count) {
+        List<SimulatedHost> all = IntStream.rangeClosed(1, count)
+                .mapToObj(id -> new SimulatedHost(NodeId.of(id), time))
+                .toList();
+        time.network.observe(
+                message -> all.get((int) message.from().value() - 1).sent(message));
+        all.forEach(SimulatedHost::start);
+        return all;
+    }
+
+    private void sent(Message message) {
+        hasPromised |= store.history.contains("<") || (message instanceof VoteResponse vote && vote.granted());
     }
 
     /** Returns the running host, or null while the machine is down. */
     @Nullable
     RaftHost running() {
-        return run == null || !run.isAlive() ? null : run.host;
+        return run == null || !run.process.isAlive() ? null : run.host;
     }
 
     Optional<RaftNode<?>> node() {
         return Optional.ofNullable(running()).flatMap(host -> host.node(GROUP));
     }
 
-    void start() {
+    private void start() {
         operationsLeft = Long.MAX_VALUE;
         Run next = new Run();
         run = next;
@@ -82,10 +92,7 @@ final class SimulatedHost {
             next.host = RaftHost.builder()
                     .self(id, "host" + id + ":1")
                     .environment(next)
-                    .transport(config -> {
-                        next.incarnation = config.incarnation();
-                        return next;
-                    })
+                    .transport(config -> time.network.attach(id, config.incarnation(), next.process))
                     .timing(TIMING)
                     .segmentBytes(32 << 10)
                     .stateMachines(new Machines(next))
@@ -110,6 +117,7 @@ final class SimulatedHost {
     void crash() {
         if (run != null) {
             time.note("host " + id + " crashes");
+            run.process.kill();
             run = null;
             disks.values().forEach(disk -> disk.crash(Survival.random(time.random)));
             time.afterUpTo(2_000, this::start);
@@ -118,6 +126,7 @@ final class SimulatedHost {
 
     private void beforeOperation(DiskOperation operation, long number, String file) throws IOException {
         if (--operationsLeft == -1) {
+            Optional.ofNullable(run).ifPresent(failed -> failed.process.kill());
             time.scheduler.after(0, this::crash);
         }
         if (operationsLeft < 0) {
@@ -126,17 +135,12 @@ final class SimulatedHost {
     }
 
     /** One process on this machine. */
-    private final class Run implements HostEnvironment, Transport {
-        private final Map<GroupId, MessageReceiver> receivers = new HashMap<>();
+    private final class Run implements HostEnvironment {
+        private final VirtualProcess process = new VirtualProcess(time.scheduler);
         private @Nullable RaftHost host;
-        private long incarnation;
-
-        boolean isAlive() {
-            return run == this && operationsLeft >= 0;
-        }
 
         private void requireAlive() throws IOException {
-            if (!isAlive()) {
+            if (!process.isAlive()) {
                 throw new IOException("the process has ended");
             }
         }
@@ -165,7 +169,7 @@ final class SimulatedHost {
 
         @Override
         public Clock clock() {
-            return time.scheduler::now;
+            return process;
         }
 
         @Override
@@ -181,52 +185,27 @@ final class SimulatedHost {
         @Override
         public SharedTransport share(NodeId self, Transport transport, Timing timing) {
             SharedTransport shared = SharedTransport.assemble(self, transport, timing, clock(), newSeed());
-            shared.workers().forEach(worker -> time.run(worker, this::isAlive));
+            shared.workers().forEach(worker -> drive(worker, () -> true));
             return shared;
         }
 
         @Override
         public void start(LocalNode<?> node) {
             local = node;
-            BooleanSupplier runs = () -> isAlive() && node.status().health() != NodeStatus.Health.CLOSED;
-            node.workers().forEach(worker -> time.run(worker, runs));
+            node.workers().forEach(worker -> drive(worker, () -> node.status().health() != NodeStatus.Health.CLOSED));
+        }
+
+        private void drive(Worker worker, BooleanSupplier runs) {
+            process.drive(
+                    worker,
+                    () -> time.random.nextLong(2_000_000),
+                    now -> runs.getAsBoolean() ? worker.runOnce(now) : Long.MAX_VALUE);
         }
 
         @Override
         public boolean ownsCurrentThread() {
             return false;
         }
-
-        @Override
-        public void register(GroupId group, MessageReceiver receiver) {
-            receivers.put(group, receiver);
-            for (SimulatedHost other : all) {
-                Run peer = other.run;
-                if (peer != null && peer != this && peer.receivers.containsKey(group)) {
-                    Set<PeerFeature> features = EnumSet.allOf(PeerFeature.class);
-                    receiver.peerConnected(other.id, peer.incarnation, features);
-                    peer.receivers.get(group).peerConnected(id, incarnation, features);
-                }
-            }
-        }
-
-        @Override
-        public void unregister(GroupId group) {
-            receivers.remove(group);
-        }
-
-        @Override
-        public void send(GroupId group, Message message) {
-            Run peer = all.get((int) message.to().value() - 1).run;
-            hasPromised |= isAlive()
-                    && (store.history.contains("<") || (message instanceof VoteResponse vote && vote.granted()));
-            if (isAlive() && peer != null && peer.receivers.containsKey(group)) {
-                peer.receivers.get(group).receive(message);
-            }
-        }
-
-        @Override
-        public void members(GroupId group, Membership membership) {}
 
         @Override
         public void close() {}

@@ -1,8 +1,8 @@
 package io.jangada.admin;
 
-import io.jangada.node.Worker;
 import io.jangada.testkit.sim.Scheduler;
 import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.virtual.VirtualNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -11,12 +11,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs workers and blocking tasks in virtual time. Each task has a thread, but only one thread runs at a time. */
+/** Runs blocking tasks in virtual time. Each task has a thread, but only one thread runs at a time. */
 final class SimulatedTime implements AutoCloseable {
     private static final long MILLI = 1_000_000;
 
     final Scheduler scheduler = new Scheduler();
     final Random random;
+    final VirtualNetwork network;
     final List<String> trace = new ArrayList<>();
     /** The probability of a long pause, and of other faults of a call. */
     double faultRate;
@@ -33,7 +34,20 @@ final class SimulatedTime implements AutoCloseable {
     }
 
     SimulatedTime(long seed) {
-        random = new Random(new SimRandom(seed).next());
+        SimRandom source = new SimRandom(seed);
+        random = new Random(source.next());
+        network = new VirtualNetwork(scheduler, source, MILLI / 2);
+    }
+
+    /** Starts the faults of messages, and those of calls at this rate. */
+    void startFaults(double rate) {
+        faultRate = rate;
+        network.startFaults();
+    }
+
+    void endFaults() {
+        faultRate = 0;
+        network.endFaults();
     }
 
     void note(String event) {
@@ -131,40 +145,6 @@ final class SimulatedTime implements AutoCloseable {
 
     void awaitTasks() {
         sleepUntil(tasks::isEmpty);
-    }
-
-    /** Runs a worker when it has work or its deadline has come. */
-    void run(Worker worker, BooleanSupplier alive) {
-        Runner runner = new Runner(worker, alive);
-        worker.onWork(runner::wake);
-        runner.wake();
-    }
-
-    private final class Runner {
-        private final Worker worker;
-        private final BooleanSupplier alive;
-        private long plannedNanos = Long.MAX_VALUE;
-
-        Runner(Worker worker, BooleanSupplier alive) {
-            this.worker = worker;
-            this.alive = alive;
-        }
-
-        void wake() {
-            plan(scheduler.now() + random.nextLong(2 * MILLI));
-        }
-
-        private void plan(long atNanos) {
-            if (atNanos < plannedNanos) {
-                plannedNanos = atNanos;
-                scheduler.at(atNanos, () -> {
-                    if (plannedNanos == atNanos && alive.getAsBoolean()) {
-                        plannedNanos = Long.MAX_VALUE;
-                        plan(Math.max(scheduler.now() + 1_000, worker.runOnce(scheduler.now())));
-                    }
-                });
-            }
-        }
     }
 
     @Override

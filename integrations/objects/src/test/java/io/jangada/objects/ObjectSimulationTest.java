@@ -3,7 +3,6 @@ package io.jangada.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.seeds.Seeds;
-import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +15,7 @@ final class ObjectSimulationTest {
             UpgradeRun run = new UpgradeRun(seed);
             try {
                 run.run();
-            } catch (IOException | RuntimeException | AssertionError e) {
+            } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError("-Dsim.from=" + seed + ": " + e, e);
             }
             seen.addAll(run.seen);
@@ -27,7 +26,7 @@ final class ObjectSimulationTest {
     @Test
     void theFirstSeeds() {
         Set<String> seen = run(1, Seeds.count(40));
-        assertThat(seen).contains("old command", "event");
+        assertThat(seen).contains("old command", "event", "lost and repeated messages");
         if (!Seeds.isSample()) {
             assertThat(seen)
                     .contains("new command", "CommandRejectedException", "SessionExpiredException", "repeated event");

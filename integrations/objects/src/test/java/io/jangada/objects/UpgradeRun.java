@@ -7,6 +7,8 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.RaftException;
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -15,17 +17,16 @@ import io.jangada.objects.Releases.First;
 import io.jangada.objects.Releases.Second;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionLimits;
-import io.jangada.testkit.disk.SimDisk;
-import io.jangada.testkit.disk.Survival;
 import io.jangada.testkit.sim.Scheduler;
 import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.virtual.VirtualNetwork;
+import io.jangada.testkit.virtual.VirtualNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,8 +36,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One seed: canaries and rollbacks, then an upgrade, with crashes, partitions, expiring sessions and a failing
- * listener. The checks use results, reads, events, the status and the entries on the network.
+ * One seed: canaries and rollbacks, then an upgrade, with crashes, partitions, lost and repeated messages, expiring
+ * sessions and a failing listener. The checks use results, reads, events, the status and the entries on the network.
  */
 final class UpgradeRun {
     private static final List<NodeId> IDS = List.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
@@ -50,10 +51,11 @@ final class UpgradeRun {
 
     final Scheduler time = new Scheduler();
     final SimRandom random;
-    final Map<NodeId, SimulatedMember<?>> members = new TreeMap<>();
+    final VirtualNetwork network;
     final Set<String> seen = new TreeSet<>();
 
-    private final Map<NodeId, SimDisk> disks = new TreeMap<>();
+    private final Map<NodeId, SimulatedMember<?>> members = new TreeMap<>();
+    private final Map<NodeId, VirtualNode> nodes = new TreeMap<>();
     private final Map<NodeId, ObjectModel<? extends Releases.Ledger>> releases = new TreeMap<>();
     private final List<String> violations = new ArrayList<>();
     private final List<Consumer<List<String>>> finalChecks = new ArrayList<>();
@@ -64,9 +66,11 @@ final class UpgradeRun {
 
     UpgradeRun(long seed) {
         this.random = new SimRandom(seed);
+        this.network = new VirtualNetwork(time, random, 5_000_000);
+        network.observe(this::sent);
     }
 
-    void run() throws IOException {
+    void run() {
         for (NodeId id : IDS) {
             restart(id, FIRST);
         }
@@ -100,6 +104,9 @@ final class UpgradeRun {
         heal();
         interruptWork();
         List<Integer> recent = checkEnd();
+        if (network.lost() > 0 && network.repeated() > 0) {
+            seen.add("lost and repeated messages");
+        }
         assertThat(!calm || (first.isDone() && recent.contains(firstUpgraded)))
                 .as("the last member stores new fields at once")
                 .isTrue();
@@ -108,7 +115,7 @@ final class UpgradeRun {
     /** Lets sessions expire during a partition. Their usual time to live is longer than a run. */
     private void shortenSessions(SimulatedMember<?> member) {
         SessionLimits limits = SessionLimits.DEFAULT.withTimeToLive(Duration.ofSeconds(random.between(3, 8)));
-        member.object.node.propose(SessionCommand.setLimits(limits, member.epochMillis()));
+        member.object.node.propose(SessionCommand.setLimits(limits, member.process.epochMillis()));
         pass(SECOND_NANOS);
     }
 
@@ -116,26 +123,26 @@ final class UpgradeRun {
         return requireNonNull(members.get(id));
     }
 
-    private void restart(NodeId id, ObjectModel<? extends Releases.Ledger> release) throws IOException {
-        Optional.ofNullable(members.get(id)).ifPresent(SimulatedMember::close);
-        SimDisk disk = disks.computeIfAbsent(id, any -> new SimDisk("disk"));
-        disk.crash(Survival.NOTHING);
+    private void restart(NodeId id, ObjectModel<? extends Releases.Ledger> release) {
+        VirtualNode node = nodes.computeIfAbsent(id, any -> new VirtualNode(network));
+        network.heal(id);
         releases.put(id, release);
-        members.put(id, new SimulatedMember<>(this, id, disk, release));
+        members.put(id, new SimulatedMember<>(this, id, node, release));
     }
 
-    private void disturb() throws IOException {
+    private void disturb() {
+        network.startFaults();
         for (long left = random.between(6, 16); left > 0; left--) {
             SimulatedMember<?> member = member(random.pick(IDS));
-            switch (member.alive ? random.below(16) : random.below(2)) {
+            switch (member.process.isAlive() ? random.below(16) : random.below(2)) {
                 case 0 -> restart(member.id, requireNonNull(releases.get(member.id)));
-                case 1 -> member.close();
+                case 1 -> member.process.kill();
                 case 2 -> {
                     // The partition can separate a command from its reply.
                     order(member, ++lastOrder);
                     pass(random.exponential(SECOND_NANOS / 100));
-                    member.isolated = true;
-                    member.after(random.exponential(4 * SECOND_NANOS), () -> member.isolated = false);
+                    network.isolate(member.id);
+                    member.process.after(random.exponential(4 * SECOND_NANOS), () -> network.heal(member.id));
                 }
                 case 3 -> listenerFails = !listenerFails;
                 case 4 -> member.object.node.stepDown();
@@ -146,7 +153,7 @@ final class UpgradeRun {
     }
 
     /** Ends the load with a burst and a fault, because later commands would hide work that does not resume. */
-    private void interruptWork() throws IOException {
+    private void interruptWork() {
         listenerFails = true;
         for (int i = 0; i < 4; i++) {
             order(member(random.pick(IDS)), ++lastOrder);
@@ -163,11 +170,12 @@ final class UpgradeRun {
         pass(15 * SECOND_NANOS);
     }
 
-    private void heal() throws IOException {
+    private void heal() {
+        network.endFaults();
         listenerFails = false;
         for (NodeId id : IDS) {
-            member(id).isolated = false;
-            if (!member(id).alive) {
+            network.heal(id);
+            if (!member(id).process.isAlive()) {
                 restart(id, requireNonNull(releases.get(id)));
             }
         }
@@ -178,11 +186,7 @@ final class UpgradeRun {
     }
 
     private void pass(long nanos) {
-        boolean[] over = {false};
-        time.after(nanos, () -> over[0] = true);
-        while (!over[0]) {
-            time.runNext();
-        }
+        network.runFor(nanos);
         for (SimulatedMember<?> member : members.values()) {
             NodeStatus status = member.object.node.status();
             if (status.failure() != null || status.isSuspect(member.id)) {
@@ -209,7 +213,7 @@ final class UpgradeRun {
                     default -> new Second.Buy(order, Second.Speed.SLOW, null);
                 };
         CompletableFuture<?> result = member.execute(command);
-        member.after(
+        member.process.after(
                 ObjectMember.OPTIONS.deadline().toNanos() + SECOND_NANOS,
                 () -> require(result.isDone(), order + " has not ended by its deadline"));
         result.whenComplete((position, failure) -> {
@@ -246,7 +250,13 @@ final class UpgradeRun {
                 .toList();
     }
 
-    void appended(Entry entry) {
+    private void sent(Message message) {
+        if (message instanceof AppendRequest append) {
+            append.entries().forEach(this::appended);
+        }
+    }
+
+    private void appended(Entry entry) {
         String text = new String(entry.payload(), StandardCharsets.ISO_8859_1);
         require(
                 upgraded || Stream.of("Gift", "FAST", "wrapped", "Clear").noneMatch(text::contains),

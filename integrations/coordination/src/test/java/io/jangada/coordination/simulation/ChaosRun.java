@@ -8,12 +8,14 @@ import io.jangada.coordination.simulation.VirtualGroup.Member;
 import io.jangada.coordination.state.CoordinationState;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
+import io.jangada.core.model.NodeId;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.testkit.history.Budget;
 import io.jangada.testkit.history.CheckResult;
 import io.jangada.testkit.history.LinearizabilityChecker;
 import io.jangada.testkit.history.Operation;
 import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.virtual.VirtualProcess;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,13 +40,13 @@ public final class ChaosRun {
     private static final ClientTimes TIMES =
             new ClientTimes(Duration.ofSeconds(3), Duration.ofSeconds(4), Duration.ofMillis(300));
 
+    final VirtualGroup group;
     final HolderLedger ledger = new HolderLedger();
     final List<Operation<GroupRequest, GroupAnswer>> history = new ArrayList<>();
     int restores;
     int lostGroups;
     int closesUnderHolders;
 
-    private final VirtualGroup group;
     private final SimRandom chance;
     private final boolean restoring;
 
@@ -72,10 +74,10 @@ public final class ChaosRun {
         for (int number = 1; number <= INSTANCES; number++) {
             start(number);
         }
-        group.loss = chance.chance(0.3) ? 0.001 : 0.03;
+        group.network.startFaults();
         group.time.after(2_000 * MILLI, this::fault);
         runUntil(CHAOS);
-        group.loss = 0;
+        group.network.endFaults();
         instances.values().forEach(instance -> instance.stopping = true);
         runUntil(CHAOS + HEALING);
         if (ledger.violations.isEmpty()) {
@@ -91,16 +93,16 @@ public final class ChaosRun {
     private void restoreUnderLongLease(byte[] state) {
         Duration lease = Duration.ofSeconds(chance.between(10, 25));
         ClientTimes times = new ClientTimes(lease, TIMES.requestTimeout(), Duration.ZERO);
-        VirtualProcess process = new VirtualProcess(group.time, 1, false);
+        VirtualProcess process = new VirtualProcess(group.time);
         new VirtualInstance(group, INSTANCES + 1, process, times, ledger).claim("long", 1, true);
         runUntil(group.time.now() + chance.between(100, 2_000) * MILLI);
-        group.isolated.add(INSTANCES + 1);
+        group.network.isolate(NodeId.of(INSTANCES + 1));
         for (int left = 1 + chance.below(2); left > 0; left--) {
             group.leader().ifPresent(leader -> restore(leader, state));
             runUntil(group.time.now() + chance.between(10, 1_500) * MILLI);
         }
         int restarted = 1 + chance.below(INSTANCES);
-        instance(restarted).process.alive = false;
+        instance(restarted).process.kill();
         start(restarted);
         HolderLedger.Holder next = instance(1 + chance.below(INSTANCES)).claim("long", 1, true);
         runUntil(group.time.now() + lease.plusSeconds(10).toNanos());
@@ -122,7 +124,7 @@ public final class ChaosRun {
     /** The rates of two clocks differ by up to 9.5 %. */
     private void start(int number) {
         VirtualProcess process = new VirtualProcess(group.time, chance.pick(List.of(0.955, 1.0, 1.045)), !restoring);
-        process.wallOffsetMillis += restoring ? chance.between(-500, 500) : chance.between(-100_000, 100_000);
+        process.shiftWallClock(restoring ? chance.between(-500, 500) : chance.between(-100_000, 100_000));
         VirtualInstance instance = new VirtualInstance(group, number, process, TIMES, ledger);
         instances.put(number, instance);
         instance.work(history);
@@ -143,6 +145,7 @@ public final class ChaosRun {
         }
         group.time.after(chance.exponential(faultPauseNanos), this::fault);
         int number = victim();
+        NodeId id = NodeId.of(number);
         VirtualProcess process = instance(number).process;
         long duration = chance.between(100, 5_000) * MILLI;
         int kind = chance.below(restoring ? 8 : 7);
@@ -154,16 +157,17 @@ public final class ChaosRun {
                 closesUnderHolders += Long.signum(closing.client.figures().holding());
                 closing.close(TIMES, () -> restart(closing, duration));
             });
-        } else if (kind == 0 && group.isolated.add(number)) {
-            group.time.after(duration, () -> heal(number));
+        } else if (kind == 0 && !group.network.isIsolated(id)) {
+            group.network.isolate(id);
+            group.time.after(duration, () -> group.network.heal(id));
         } else if (kind == 1) {
             // The last renewals succeed, but their answers are late.
-            group.delays.put(number, chance.between(100, 1_500) * MILLI);
-            group.time.after(1_000 * MILLI, () -> group.mute.add(number));
-            group.time.after(1_000 * MILLI + duration, () -> heal(number));
+            group.network.delay(id, chance.between(100, 1_500) * MILLI);
+            group.time.after(1_000 * MILLI, () -> group.network.mute(id));
+            group.time.after(1_000 * MILLI + duration, () -> group.network.heal(id));
         } else if (kind == 2) {
             process.pause(duration);
-        } else if (kind == 3 && process.alive) {
+        } else if (kind == 3 && process.isAlive()) {
             restart(instance(number), duration);
         } else if (kind >= 4 && restoring) {
             group.leader().ifPresent(leader -> leader.process.run(() -> backUpOrRestore(leader)));
@@ -171,12 +175,12 @@ public final class ChaosRun {
             nextClockStep = group.time.now() + 2 * TIMES.timeToLive().toNanos();
             // The longest step also expires all sessions.
             long step = chance.pick(List.of(-3_600_000L, -5_000L, 5_000L, 60_000L, 900_000L));
-            group.leader().ifPresent(leader -> leader.process.wallOffsetMillis += step);
+            group.leader().ifPresent(leader -> leader.process.shiftWallClock(step));
         }
     }
 
     private void restart(VirtualInstance stopped, long afterNanos) {
-        stopped.process.alive = false;
+        stopped.process.kill();
         group.time.after(afterNanos, () -> {
             if (instance(stopped.number).equals(stopped)) {
                 start(stopped.number);
@@ -190,15 +194,6 @@ public final class ChaosRun {
         group.lose();
         for (int number = 1; number <= VirtualGroup.SIZE; number++) {
             start(number);
-        }
-    }
-
-    private void heal(int number) {
-        group.isolated.remove(number);
-        group.mute.remove(number);
-        group.delays.remove(number);
-        if (number <= VirtualGroup.SIZE) {
-            group.connect(number);
         }
     }
 

@@ -7,9 +7,11 @@ import io.jangada.api.Timers;
 import io.jangada.coordination.client.Claim;
 import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.state.GroupRequest;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.seeds.Seeds;
 import io.jangada.storage.PortableSnapshot;
+import io.jangada.testkit.virtual.VirtualProcess;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,8 +35,9 @@ final class CoordinationSimulationTest {
 
     @Test
     void thePromisesHoldUnderFaults() {
-        int seeds =
-                Integer.getInteger("coordination.seeds", Seeds.count(Boolean.getBoolean("jangada.long") ? 3_000 : 30));
+        int seeds = Seeds.count(30);
+        long lost = 0;
+        long repeated = 0;
         int grants = 0;
         int losses = 0;
         int restores = 0;
@@ -40,8 +45,9 @@ final class CoordinationSimulationTest {
         int closes = 0;
         int repeats = 0;
         for (long seed = 1; seed <= seeds; seed++) {
-            ChaosRun run = new ChaosRun(seed);
-            assertThat(run.run()).as("violations of seed %d", seed).isEmpty();
+            ChaosRun run = passed(seed);
+            lost += run.group.network.lost();
+            repeated += run.group.network.repeated();
             grants += run.ledger.grants;
             losses += run.ledger.losses;
             restores += run.restores;
@@ -49,6 +55,7 @@ final class CoordinationSimulationTest {
             closes += run.closesUnderHolders;
             repeats += run.ledger.repeatedReleases;
         }
+        assertThat(List.of(lost, repeated)).as("lost and repeated messages").doesNotContain(0L);
         if (Seeds.isSample()) {
             return;
         }
@@ -56,6 +63,24 @@ final class CoordinationSimulationTest {
         assertThat(losses).isGreaterThan(seeds);
         assertThat(restores).isGreaterThan(seeds / 6);
         assertThat(List.of(lostGroups, closes, repeats)).allMatch(count -> count > seeds / 6);
+    }
+
+    @Test
+    @Tag("long")
+    void manyFreshSeeds() {
+        long first = Long.getLong("sim.from", System.currentTimeMillis());
+        LongStream.range(first, first + Long.getLong("sim.count", Seeds.count(3_000)))
+                .forEach(CoordinationSimulationTest::passed);
+    }
+
+    private static ChaosRun passed(long seed) {
+        ChaosRun run = new ChaosRun(seed);
+        try {
+            assertThat(run.run()).as("violations").isEmpty();
+        } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError("-Dsim.from=" + seed + ": " + e, e);
+        }
+        return run;
     }
 
     @Test
@@ -70,20 +95,12 @@ final class CoordinationSimulationTest {
     private List<VirtualInstance> start(VirtualGroup group) {
         List<VirtualInstance> instances = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
-            VirtualProcess process = new VirtualProcess(group.time, 1, true);
-            process.wallOffsetMillis += group.chance.between(-200_000, 200_000);
+            VirtualProcess process = new VirtualProcess(group.time);
+            process.shiftWallClock(group.chance.between(-200_000, 200_000));
             instances.add(new VirtualInstance(group, number, process, DEFAULT, ledger));
         }
-        run(group, 5 * SECOND + group.chance.between(0, 3 * SECOND));
+        group.network.runFor(5 * SECOND + group.chance.between(0, 3 * SECOND));
         return instances;
-    }
-
-    private static void run(VirtualGroup group, long nanos) {
-        long end = group.time.now() + nanos;
-        group.time.at(end, () -> {});
-        while (group.time.now() < end) {
-            group.time.runNext();
-        }
     }
 
     @ParameterizedTest
@@ -95,11 +112,11 @@ final class CoordinationSimulationTest {
                 .map(instance ->
                         instance.claim("lock" + instance.number, 1, true).claim())
                 .toList();
-        run(group, SECOND);
+        group.network.runFor(SECOND);
         for (int round = 0; round < 10; round++) {
             VirtualGroup.Member leader = group.leader().orElseThrow();
             leader.process.pause(3 * SECOND);
-            run(group, 4 * SECOND + group.chance.between(0, 3 * SECOND));
+            group.network.runFor(4 * SECOND + group.chance.between(0, 3 * SECOND));
             assertThat(group.leader().orElseThrow().number).isNotEqualTo(leader.number);
         }
         assertThat(claims).allMatch(Claim::isValid);
@@ -113,12 +130,12 @@ final class CoordinationSimulationTest {
         // The holder leads the group in each second seed, so that an election comes first.
         VirtualInstance holder = instances.remove((group.leader().orElseThrow().number - 1 + (int) (seed % 2)) % 3);
         holder.claim("job", 1, true);
-        run(group, SECOND);
+        group.network.runFor(SECOND);
         Claim next = instances.get(0).claim("job", 1, true).claim();
-        holder.process.alive = false;
-        run(group, 7 * SECOND);
+        holder.process.kill();
+        group.network.runFor(7 * SECOND);
         assertThat(next.isValid()).isFalse();
-        run(group, 4 * SECOND);
+        group.network.runFor(4 * SECOND);
         assertThat(next.isValid()).isTrue();
     }
 
@@ -132,9 +149,9 @@ final class CoordinationSimulationTest {
             for (int i = 0; i < busy * 1_000; i++) {
                 instances.get(i % 3).claim("lock" + i / 2, 1, true);
             }
-            run(group, 5 * SECOND);
+            group.network.runFor(5 * SECOND);
             long before = group.member(1).local.status().appliedIndex();
-            run(group, 60 * SECOND);
+            group.network.runFor(60 * SECOND);
             entries[busy] = group.member(1).local.status().appliedIndex() - before;
         }
         assertThat(ledger.grants).isEqualTo(500);
@@ -145,17 +162,17 @@ final class CoordinationSimulationTest {
     void aWaiterGetsTheLockWithTheReleaseAndNotWithATimer() {
         VirtualGroup group = new VirtualGroup(1);
         List<VirtualInstance> instances = start(group);
-        VirtualProcess outside = new VirtualProcess(group.time, 1, true);
+        VirtualProcess outside = new VirtualProcess(group.time);
         List<VirtualInstance> pair = List.of(instances.get(0), new VirtualInstance(group, 4, outside, DEFAULT, ledger));
         HolderLedger.Holder holder = pair.get(0).claim("lock", 1, true);
         for (int round = 1; round <= 20; round++) {
-            run(group, 100 * MILLI);
+            group.network.runFor(100 * MILLI);
             HolderLedger.Holder next = pair.get(round % 2).claim("lock", 1, true);
-            run(group, group.chance.between(100 * MILLI, SECOND));
+            group.network.runFor(group.chance.between(100 * MILLI, SECOND));
             assertThat(next.claim().isValid()).isFalse();
             ledger.released(holder);
             pair.get((round + 1) % 2).client.release(holder.claim());
-            run(group, 80 * MILLI);
+            group.network.runFor(80 * MILLI);
             assertThat(next.claim().isValid()).as("round %d", round).isTrue();
             holder = next;
         }
@@ -168,13 +185,13 @@ final class CoordinationSimulationTest {
         List<String> heard = new ArrayList<>();
         for (String value : List.of("old", "current")) {
             instances.get(0).client.command(new GroupRequest.Put("map", "key", false, null, value, 0, Timers.NEVER));
-            run(group, 5 * SECOND);
-            group.isolated.add(3);
+            group.network.runFor(5 * SECOND);
+            group.network.isolate(NodeId.of(3));
         }
         instances.get(2).client.listen("map", (key, value) -> heard.add(value), Runnable::run);
-        run(group, SECOND);
-        group.isolated.clear();
-        run(group, 10 * SECOND);
+        group.network.runFor(SECOND);
+        group.network.heal(NodeId.of(3));
+        group.network.runFor(10 * SECOND);
         assertThat(heard).containsExactly("current");
     }
 
@@ -184,24 +201,24 @@ final class CoordinationSimulationTest {
         group.newGroupWait = Duration.ofMinutes(1);
         start(group);
         ClientTimes times = new ClientTimes(group.newGroupWait, Duration.ofSeconds(1), Duration.ZERO);
-        VirtualInstance remote = new VirtualInstance(group, 4, new VirtualProcess(group.time, 1, true), times, ledger);
+        VirtualInstance remote = new VirtualInstance(group, 4, new VirtualProcess(group.time), times, ledger);
         Claim claim = remote.claim("lock", 1, true).claim();
-        run(group, SECOND);
-        group.isolated.add(4);
-        run(group, 25 * SECOND);
-        group.isolated.clear();
+        group.network.runFor(SECOND);
+        group.network.isolate(NodeId.of(4));
+        group.network.runFor(25 * SECOND);
+        group.network.heal(NodeId.of(4));
 
-        run(group, 20 * SECOND);
+        group.network.runFor(20 * SECOND);
         assertThat(claim.isValid()).isFalse();
-        run(group, 20 * SECOND);
+        group.network.runFor(20 * SECOND);
         assertThat(claim.isValid()).isTrue();
     }
 
     private Claim holdWithLongLease(VirtualGroup group) {
         ClientTimes times = new ClientTimes(Duration.ofMinutes(2), Duration.ofSeconds(10), Duration.ZERO);
-        VirtualInstance remote = new VirtualInstance(group, 4, new VirtualProcess(group.time, 1, true), times, ledger);
+        VirtualInstance remote = new VirtualInstance(group, 4, new VirtualProcess(group.time), times, ledger);
         Claim claim = remote.claim("lock", 1, true).claim();
-        run(group, group.chance.between(SECOND, 4 * SECOND));
+        group.network.runFor(group.chance.between(SECOND, 4 * SECOND));
         assertThat(claim.isValid()).isTrue();
         return claim;
     }
@@ -209,7 +226,7 @@ final class CoordinationSimulationTest {
     private static void assertLockMovesAfterItsLoss(VirtualGroup group, Claim held, VirtualInstance waiter) {
         Claim next = waiter.claim("lock", 1, true).claim();
         for (int seconds = 0; seconds < 150 && !next.isValid(); seconds++) {
-            run(group, SECOND);
+            group.network.runFor(SECOND);
         }
         assertThat(next.isValid()).isTrue();
         assertThat(held.isValid()).as("two holders").isFalse();
@@ -218,7 +235,7 @@ final class CoordinationSimulationTest {
     private static InputStream backUp(VirtualGroup group) throws IOException {
         VirtualGroup.Member leader = group.leader().orElseThrow();
         CompletableFuture<SnapshotMeta> taken = leader.local.takeSnapshot();
-        run(group, SECOND);
+        group.network.runFor(SECOND);
         try (InputStream exported = PortableSnapshot.export(leader.snapshots, taken.join())) {
             return new ByteArrayInputStream(exported.readAllBytes());
         }
@@ -229,7 +246,7 @@ final class CoordinationSimulationTest {
         CompletableFuture<?> restored = leader.local
                 .restore(PortableSnapshot.asBackup(backup), Runnable::run, Duration.ofSeconds(3))
                 .future();
-        run(group, 5 * SECOND);
+        group.network.runFor(5 * SECOND);
         assertThat(restored).isCompleted();
     }
 
@@ -238,16 +255,16 @@ final class CoordinationSimulationTest {
     void aClientWithAShortLeaseDoesNotEndTheWaitAfterARestore(long seed) throws IOException {
         VirtualGroup group = new VirtualGroup(seed);
         for (int number = 1; number <= 3; number++) {
-            group.start(number, new VirtualProcess(group.time, 1, true));
+            group.start(number, new VirtualProcess(group.time));
         }
         ClientTimes times = new ClientTimes(Duration.ofSeconds(1), DEFAULT.requestTimeout(), Duration.ZERO);
-        VirtualInstance remote = new VirtualInstance(group, 5, new VirtualProcess(group.time, 1, true), times, ledger);
-        run(group, 5 * SECOND);
+        VirtualInstance remote = new VirtualInstance(group, 5, new VirtualProcess(group.time), times, ledger);
+        group.network.runFor(5 * SECOND);
         InputStream backup = backUp(group);
         group.lose();
         start(group);
         Claim held = holdWithLongLease(group);
-        group.isolated.add(4);
+        group.network.isolate(NodeId.of(4));
         restore(group, backup);
         assertLockMovesAfterItsLoss(group, held, remote);
     }
@@ -259,7 +276,7 @@ final class CoordinationSimulationTest {
         List<VirtualInstance> instances = start(group);
         InputStream backup = backUp(group);
         Claim held = holdWithLongLease(group);
-        group.isolated.add(4);
+        group.network.isolate(NodeId.of(4));
         restore(group, backup);
         assertThat(instances).allMatch(instance -> instance.client.figures().problem() == null);
         assertLockMovesAfterItsLoss(group, held, instances.get(0));

@@ -1,6 +1,7 @@
 package io.jangada.coordination.simulation;
 
 import io.jangada.coordination.client.Claim;
+import io.jangada.testkit.virtual.VirtualProcess;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,7 @@ final class HolderLedger {
         grants++;
         latestLeader = holder.resource.equals("election") ? holder.instance : latestLeader;
         holder.claim.lost().thenRun(() -> losses++);
-        holders.removeIf(other -> !other.process.alive
+        holders.removeIf(other -> !other.process.isAlive()
                 || (other.claim.lost().isDone() && other.process.nanoTime() >= stopping.getOrDefault(other, 0L)));
         int valid = holder.permits;
         int untold = holder.permits;

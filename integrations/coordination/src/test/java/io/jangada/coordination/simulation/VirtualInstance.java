@@ -13,6 +13,7 @@ import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.testkit.history.Operation;
 import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.virtual.VirtualProcess;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

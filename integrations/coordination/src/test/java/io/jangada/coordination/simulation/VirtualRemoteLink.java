@@ -13,8 +13,10 @@ import io.jangada.coordination.simulation.VirtualGroup.Member;
 import io.jangada.coordination.state.CoordinationState;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
+import io.jangada.core.model.NodeId;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
+import io.jangada.testkit.virtual.VirtualProcess;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -22,13 +24,13 @@ import java.util.function.Function;
 /** The link of a client outside the group. Each attempt goes to a random member, and can be late or lost. */
 final class VirtualRemoteLink implements GroupLink {
     private final VirtualGroup group;
-    private final int number;
+    private final NodeId id;
     private final VirtualProcess process;
     private final MemberLink sessions;
 
     VirtualRemoteLink(VirtualGroup group, int number, VirtualProcess process, ClientTimes times) {
         this.group = group;
-        this.number = number;
+        this.id = NodeId.of(number);
         this.process = process;
         RaftNode<SessionReply<GroupAnswer>> anyMember = new ForwardingNode<>(group.member(1).local) {
             @Override
@@ -48,9 +50,10 @@ final class VirtualRemoteLink implements GroupLink {
 
     private <T> CompletableFuture<T> call(Function<Member, CompletableFuture<T>> request) {
         Member member = group.member(1 + group.chance.below(VirtualGroup.SIZE));
+        NodeId server = NodeId.of(member.number);
         CompletableFuture<T> result = new CompletableFuture<>();
-        group.send(number, member.number, member.process, () -> request.apply(member)
-                .whenComplete((answer, failure) -> group.send(member.number, number, process, () -> {
+        group.network.send(id, server, member.process, () -> request.apply(member)
+                .whenComplete((answer, failure) -> group.network.send(server, id, process, () -> {
                     if (failure == null) {
                         result.complete(answer);
                     } else {

@@ -16,6 +16,7 @@ import io.jangada.node.LocalNode;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.testkit.sim.Scheduler;
 import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.virtual.VirtualNetwork;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +46,7 @@ final class CarelessRun {
     final List<CarelessNode> nodes = new ArrayList<>();
     final Set<String> events = new TreeSet<>();
     final SimRandom random;
+    final VirtualNetwork network;
     final Path folder;
     final boolean sessions;
     final boolean hasFolders;
@@ -72,6 +74,7 @@ final class CarelessRun {
         policy = new SnapshotPolicy(random.pick(List.of(4, 15, 1_000)), 1 << 20);
         limits = random.chance(0.3) ? Limits.DEFAULT.withMaxAppendBytes(200) : Limits.DEFAULT;
         maxDelayNanos = random.pick(List.of(500_000L, 10_000_000L));
+        network = new VirtualNetwork(clock, random, maxDelayNanos / 2);
         Set<Mistake> frequent = Set.of(
                 Mistake.POISON,
                 Mistake.TEMPORARY_FAILURE,
@@ -143,6 +146,7 @@ final class CarelessRun {
                 pass(5_000);
             }
             requireService();
+            network.startFaults();
             for (int step = 0; step < 150 && checks.violation.isEmpty(); step++) {
                 CarelessNode chosen = random.pick(nodes);
                 while (random.chance(0.3)) {
@@ -157,11 +161,15 @@ final class CarelessRun {
                 random.pick(nodes).read();
                 pass(100);
             }
-            nodes.forEach(each -> each.isolated = false);
+            network.endFaults();
+            nodes.forEach(each -> network.heal(each.id));
             linksChangedNanos = clock.now();
             requireService();
             deploy();
             requireService();
+            if (network.lost() > 0 && network.repeated() > 0) {
+                events.add("lost and repeated messages");
+            }
             if (!checks.skipped.isEmpty()) {
                 events.add("skipped " + checks.skipped.size());
             }
@@ -195,10 +203,10 @@ final class CarelessRun {
                     "only " + new TreeSet<>(failed) + " have failed at entry " + command
                             + " without applying it later");
         }
-        if (decides && linksChangedNanos < sinceNanos && !holder.isolated) {
+        if (decides && linksChangedNanos < sinceNanos && !network.isIsolated(holder.id)) {
             for (CarelessNode each : nodes) {
                 checks.require(
-                        each.isolated || !each.hasApplied(command, sinceNanos),
+                        network.isIsolated(each.id) || !each.hasApplied(command, sinceNanos),
                         "NoNeedlessSkip",
                         each.id + " has applied entry " + command + " and is reachable");
             }
@@ -261,8 +269,12 @@ final class CarelessRun {
     private void disturb(CarelessNode chosen) {
         if (random.chance(0.3)) {
             linksChangedNanos = clock.now();
-            nodes.forEach(each -> each.isolated = each == chosen && !each.isolated);
-            trace(chosen.id + " isolated: " + chosen.isolated);
+            boolean isolates = !network.isIsolated(chosen.id);
+            nodes.forEach(each -> network.heal(each.id));
+            if (isolates) {
+                network.isolate(chosen.id);
+            }
+            trace(chosen.id + " isolated: " + isolates);
             return;
         }
         // The member with corrected code can need a replacement, and a group survives the loss of only one.
@@ -343,11 +355,7 @@ final class CarelessRun {
     }
 
     private void pass(long millis) {
-        boolean[] over = {false};
-        clock.after(millis * 1_000_000, () -> over[0] = true);
-        while (!over[0]) {
-            clock.runNext();
-        }
+        network.runFor(millis * 1_000_000);
         for (CarelessNode each : List.copyOf(nodes)) {
             LocalNode<?> node = each.node;
             if (!each.error().isEmpty()) {

@@ -49,6 +49,7 @@ public class CarelessSimulationTest {
     @Test
     void theFirstSeeds() {
         run(1, Seeds.count(200));
+        assertThat(events).containsKey("lost and repeated messages");
         if (!Seeds.isSample()) {
             assertThat(events.keySet())
                     .containsAll(Stream.of(Mistake.values()).map(Mistake::name).toList())
