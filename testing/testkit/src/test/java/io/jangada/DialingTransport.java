@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
-import io.jangada.core.membership.Succession;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -123,7 +123,8 @@ final class DialingTransport implements Transport {
                     && target.knows(DialingTransport.this)
                     && (announcedIdentity == 0
                             || members.identity() == 0
-                            || Succession.areRelated(announcedIdentity, members.identity()));
+                            || GroupRelation.between(members.identity(), announcedIdentity)
+                                    .isRelated());
         }
     }
 

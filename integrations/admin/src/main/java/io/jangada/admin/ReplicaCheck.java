@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.admin.HostReport.Replica;
 import io.jangada.api.GroupId;
-import io.jangada.core.membership.Succession;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
@@ -78,7 +78,8 @@ final class ReplicaCheck {
                 .toList();
         // A new replica of a recovered group replays the entries with the previous identity.
         long identities = known.stream()
-                .filter(identity -> known.stream().noneMatch(later -> Succession.follows(later, identity)))
+                .filter(identity -> known.stream()
+                        .noneMatch(later -> GroupRelation.between(identity, later) == GroupRelation.SUCCESSOR))
                 .count();
         return identities <= 1
                 ? Optional.empty()

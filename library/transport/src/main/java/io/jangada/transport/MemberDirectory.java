@@ -2,7 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.SafeText;
-import io.jangada.core.membership.Succession;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -256,7 +256,7 @@ final class MemberDirectory {
         for (Map.Entry<GroupId, Long> own : announcement.identities().entrySet()) {
             Long other = theirs.identities().get(own.getKey());
             // After a recovery, the core decides, because a remaining member can still have the previous identity.
-            if (other != null && !Succession.areRelated(other, own.getValue())) {
+            if (other != null && !GroupRelation.between(own.getValue(), other).isRelated()) {
                 return "node " + peer + " and node " + config.self() + " belong to different groups ("
                         + Long.toHexString(other) + " and " + Long.toHexString(own.getValue())
                         + "), because one of them was started alone or with other peers. Stop the node that should"

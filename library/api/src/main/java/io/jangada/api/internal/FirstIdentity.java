@@ -3,7 +3,7 @@ package io.jangada.api.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.api.GroupId;
-import io.jangada.core.membership.Succession;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
@@ -35,6 +35,6 @@ public final class FirstIdentity {
 
     /** Returns whether a group has an earlier identity, or has had it before a recovery. */
     public static boolean continues(long current, long earlier) {
-        return current == earlier || Succession.follows(current, earlier);
+        return current == earlier || GroupRelation.between(earlier, current) == GroupRelation.SUCCESSOR;
     }
 }

@@ -15,13 +15,6 @@ import java.util.function.LongFunction;
  * never connected. The incarnations in its membership then identify it.
  */
 public record Lineage(Stage stage, MembershipAt latest) {
-    /** The result of a comparison. */
-    public enum Relation {
-        SAME,
-        OTHER,
-        UNKNOWN
-    }
-
     /** Returns the lineage of a log. The function returns the membership in force at an index. */
     public static Lineage of(LongFunction<MembershipAt> at, long snapshotIndex, long commitIndex, long lastIndex) {
         MembershipAt latest = at.apply(Long.MAX_VALUE);
@@ -73,9 +66,15 @@ public record Lineage(Stage stage, MembershipAt latest) {
         return possible;
     }
 
-    public Relation relationTo(Lineage other) {
+    /** Compares only the identities, committed or not. So it shows a recovery before {@link #relationTo} does. */
+    public GroupRelation byIdentity(Lineage other) {
+        return GroupRelation.between(identity(), other.identity());
+    }
+
+    /** Returns the relation of the other log's group to this one, as far as the logs prove it. */
+    public GroupRelation relationTo(Lineage other) {
         if (isEmpty() || other.isEmpty()) {
-            return Relation.UNKNOWN;
+            return GroupRelation.UNKNOWN;
         }
         boolean shares = false;
         boolean contradicts = false;
@@ -90,17 +89,18 @@ public record Lineage(Stage stage, MembershipAt latest) {
         if (identity() != 0 && identity() == other.identity()) {
             // Two starts from one backup have one identity. In a later membership, an id can have a new folder.
             if (contradicts && latest.index() == other.latest.index()) {
-                return Relation.OTHER;
+                return GroupRelation.OTHER;
             }
             boolean disjoint = !shares && knowsMajority() && other.knowsMajority();
-            return disjoint && !mayPrecede(other) ? Relation.UNKNOWN : Relation.SAME;
+            return disjoint && !mayPrecede(other) ? GroupRelation.UNKNOWN : GroupRelation.SAME;
         } else if (contradicts
                 || stage == Stage.SEEDED
                 || other.stage == Stage.SEEDED
-                || (hasFinalIdentity() && other.hasFinalIdentity())) {
-            return Relation.OTHER;
+                || (hasFinalIdentity() && other.hasFinalIdentity())
+                || (!shares && hasEvidence() && other.hasEvidence())) {
+            return byIdentity(other).isRecovery() ? byIdentity(other) : GroupRelation.OTHER;
         }
-        return shares ? Relation.SAME : hasEvidence() && other.hasEvidence() ? Relation.OTHER : Relation.UNKNOWN;
+        return shares ? GroupRelation.SAME : GroupRelation.UNKNOWN;
     }
 
     /** All leaders of the same first folders compute the same identity, so that of the first entry is final. */
@@ -122,7 +122,7 @@ public record Lineage(Stage stage, MembershipAt latest) {
 
     /** Returns whether the other log is from a recovery of this group that has kept the node with this log. */
     public boolean continuesIn(NodeId node, long incarnation, Lineage other) {
-        return Succession.follows(other.identity(), identity())
+        return byIdentity(other) == GroupRelation.SUCCESSOR
                 && other.members().infoOf(node).incarnation() == incarnation;
     }
 

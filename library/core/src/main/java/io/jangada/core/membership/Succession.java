@@ -29,13 +29,8 @@ public final class Succession {
     }
 
     /** Returns whether recoveries lead from the earlier identity to the later one. */
-    public static boolean follows(long later, long earlier) {
+    static boolean follows(long later, long earlier) {
         return later != 0 && later - earlier > STEP / 2 && later - earlier <= STEP * GENERATIONS;
-    }
-
-    /** Returns whether two identities are equal, or one follows the other. */
-    public static boolean areRelated(long one, long other) {
-        return one == other || follows(one, other) || follows(other, one);
     }
 
     public static List<Long> predecessorsOf(long identity) {

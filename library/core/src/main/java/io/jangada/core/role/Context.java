@@ -5,6 +5,7 @@ import io.jangada.core.config.Recovered;
 import io.jangada.core.election.ElectionTimer;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.WriteStream;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.membership.MembershipLog;
 import io.jangada.core.membership.Succession;
 import io.jangada.core.message.Message;
@@ -171,8 +172,8 @@ final class Context {
         boolean recovered = false;
         // Each repetition of a recovery appends another membership to the end of the log.
         for (long index = log.lastIndex(); index > 0 && memberships.at(index).index() == index; index--) {
-            recovered |= Succession.follows(
-                    identity, memberships.at(index - 1).membership().identity());
+            long before = memberships.at(index - 1).membership().identity();
+            recovered |= GroupRelation.between(before, identity) == GroupRelation.SUCCESSOR;
         }
         // Only a backup gives an identity to a membership without an entry.
         boolean restored = latest.index() == 0

@@ -1,9 +1,8 @@
 package io.jangada.core.role;
 
 import io.jangada.core.log.RaftLog;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.membership.Lineage;
-import io.jangada.core.membership.Lineage.Relation;
-import io.jangada.core.membership.Succession;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.FoundingQuery;
@@ -123,8 +122,10 @@ final class PeerHistories {
 
     void endStep() {
         if (!announced.equals(context.memberships.latest())) {
-            if (Succession.follows(
-                    context.membership().identity(), announced.membership().identity())) {
+            if (GroupRelation.between(
+                            announced.membership().identity(),
+                            context.membership().identity())
+                    == GroupRelation.SUCCESSOR) {
                 peers.values().forEach(peer -> peer.proven = false);
             }
             announced = context.memberships.latest();
@@ -147,9 +148,9 @@ final class PeerHistories {
     private void remind(NodeId node, Lineage claimed) {
         if (context.membership().isMember(node)
                 && claimed.stage() == Stage.STARTED
-                && claimed.relationTo(own()) != Relation.SAME) {
+                && claimed.relationTo(own()) != GroupRelation.SAME) {
             for (MembershipAt each : early) {
-                if (claimed.relationTo(new Lineage(Stage.STARTED, each)) == Relation.SAME) {
+                if (claimed.relationTo(new Lineage(Stage.STARTED, each)) == GroupRelation.SAME) {
                     context.out().send(new HistoryNotice(context.self(), node, Stage.STARTED, each, false));
                     return;
                 }
@@ -176,7 +177,7 @@ final class PeerHistories {
             peer.asked = false;
         } else if (message instanceof RepairResponse || message instanceof RemovalReport) {
             Lineage claimed = of(message.from()).claimed;
-            return claimed != null && own().relationTo(claimed) == Relation.OTHER && !accepts(message.from());
+            return claimed != null && own().relationTo(claimed).isSeparate() && !accepts(message.from());
         }
         return (SenderFilter.isFromLeader(message)
                         || message instanceof VoteRequest
@@ -215,7 +216,7 @@ final class PeerHistories {
         Lineage claimed = peer.claimed;
         if (claimed != null) {
             Lineage own = own();
-            peer.proven = own.relationTo(claimed) == Relation.SAME
+            peer.proven = own.relationTo(claimed) == GroupRelation.SAME
                     && (!own.hasCommittedIdentity() || own.identity() == claimed.identity());
             peer.claimed = peer.proven ? null : claimed;
         }
@@ -236,7 +237,7 @@ final class PeerHistories {
         } else if (own.precedesAddition(context.self(), incarnation, claimed)
                 || own.continuesIn(context.self(), incarnation, claimed)) {
             return true;
-        } else if (own.relationTo(claimed) == Relation.OTHER) {
+        } else if (own.relationTo(claimed).isSeparate()) {
             warn(node, peer, claimed);
             return false;
         }
@@ -260,7 +261,7 @@ final class PeerHistories {
     }
 
     private void warn(NodeId node, Evidence peer, Lineage claimed) {
-        if (!peer.warned && !mayLagBehind(claimed) && !Succession.follows(own().identity(), claimed.identity())) {
+        if (!peer.warned && !mayLagBehind(claimed) && own().relationTo(claimed) != GroupRelation.PREDECESSOR) {
             peer.warned = true;
             context.out()
                     .warn("node " + node + " is ignored: its group "
@@ -285,7 +286,7 @@ final class PeerHistories {
         return claimed != null
                 && claimed.stage() == own().stage()
                 && claimed.latest().index() == 0
-                && own().relationTo(claimed) != Relation.OTHER
+                && !own().relationTo(claimed).isSeparate()
                 && claimed.members().members().equals(context.membership().members());
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.core.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.core.membership.Lineage.Relation;
 import io.jangada.core.message.HistoryNotice.Stage;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -37,6 +36,7 @@ class LineageTest {
                 Stage.valueOf(words[0]), members(Long.parseLong(words[1]), Long.parseLong(words[2]), words[3]));
     }
 
+    /** The identity 7 becomes 268435463 with a recovery, and 0 becomes 268435456. */
     @ParameterizedTest
     @CsvSource({
         "an empty log, EMPTY 0 7 123, IDENTIFIED 1 7 123, UNKNOWN",
@@ -51,14 +51,57 @@ class LineageTest {
         "two starts from one backup, SEEDED 2 7 120, SEEDED 2 7 450, OTHER",
         "two backups, SEEDED 0 7 000, SEEDED 0 8 000, OTHER",
         "a backup on one side, SEEDED 0 7 000, STARTED 0 0 000, OTHER",
-        "a recovery, IDENTIFIED 1 7 123, IDENTIFIED 9 8 1, OTHER",
+        "two identities, IDENTIFIED 1 7 123, IDENTIFIED 9 8 1, OTHER",
+        "a recovery, IDENTIFIED 1 7 123, IDENTIFIED 9 268435463 1, SUCCESSOR",
+        "an uncommitted recovery, IDENTIFIED 1 7 123, STARTED 9 268435463 1, SAME",
+        "a recovery of a group without identity, STARTED 1 0 120, IDENTIFIED 9 268435456 4, SUCCESSOR",
+        "a recovery without common folders, STARTED 1 0 023, IDENTIFIED 9 268435456 1, SUCCESSOR",
+        "a recovery and no evidence, STARTED 0 0 000, IDENTIFIED 9 268435456 1, UNKNOWN",
         "two first entries, STARTED 1 7 12, STARTED 1 8 123, OTHER",
         "an erased first member, STARTED 1 0 120, STARTED 1 0 420, OTHER",
         "no common folder, IDENTIFIED 1 7 1, STARTED 1 0 023, OTHER"
     })
-    void bothLogsFindTheSameRelation(String name, String one, String other, Relation expected) {
+    void bothLogsFindTheSameRelation(String name, String one, String other, GroupRelation expected) {
         assertThat(lineage(one).relationTo(lineage(other))).as(name).isEqualTo(expected);
-        assertThat(lineage(other).relationTo(lineage(one))).as(name).isEqualTo(expected);
+        assertThat(lineage(other).relationTo(lineage(one))).as(name).isEqualTo(reverse(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "equal identities, 7, 0, SAME",
+        "no identities, 0, 0, SAME",
+        "one identity, 0, 7, UNKNOWN",
+        "neighbors, 7, 1, OTHER",
+        "half a step, 7, 0x8000000, OTHER",
+        "the shortest distance, 7, 0x8000001, SUCCESSOR",
+        "a recovery, 7, 0x10000000, SUCCESSOR",
+        "a recovery of a group without identity, 0, 0x10000000, SUCCESSOR",
+        "32 recoveries, 7, 0x200000000, SUCCESSOR",
+        "a longer distance, 7, 0x200000001, OTHER",
+        "an overflow, 0x7fffffffffffffff, 0x10000000, SUCCESSOR",
+        "no identity is never a successor, -0x10000000, 0x10000000, UNKNOWN"
+    })
+    void theDistanceOfTwoIdentitiesShowsTheirRelation(String name, long own, long distance, GroupRelation expected) {
+        assertThat(GroupRelation.between(own, own + distance)).as(name).isEqualTo(expected);
+        assertThat(GroupRelation.between(own + distance, own)).as(name).isEqualTo(reverse(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SAME, false, true, false",
+        "PREDECESSOR, true, true, true",
+        "SUCCESSOR, true, true, true",
+        "OTHER, false, false, true",
+        "UNKNOWN, false, false, false"
+    })
+    void aRecoveredGroupIsRelatedButSeparate(
+            GroupRelation relation, boolean recovery, boolean related, boolean separate) {
+        assertThat(List.of(relation.isRecovery(), relation.isRelated(), relation.isSeparate()))
+                .containsExactly(recovery, related, separate);
+    }
+
+    private static GroupRelation reverse(GroupRelation relation) {
+        return relation == GroupRelation.SUCCESSOR ? GroupRelation.PREDECESSOR : relation;
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
 import io.jangada.api.Witness;
-import io.jangada.core.membership.Succession;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
@@ -193,7 +193,8 @@ final class MachineCalls<R> {
     private void applyOther(Entry entry) {
         if (entry.type() == EntryType.MEMBERSHIP) {
             Membership membership = MembershipCodec.decode(entry.payload());
-            if (Succession.follows(membership.identity(), restorer.trigger.identityBefore(entry.index()))) {
+            long before = restorer.trigger.identityBefore(entry.index());
+            if (GroupRelation.between(before, membership.identity()) == GroupRelation.SUCCESSOR) {
                 call(
                         "StateMachine.groupRecovered",
                         entry,

@@ -1,6 +1,6 @@
 package io.jangada.node.bootstrap;
 
-import io.jangada.core.membership.Succession;
+import io.jangada.core.membership.GroupRelation;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -51,9 +51,7 @@ public final class Copies {
     /** Such a copy is a group of its own, and connects to no original. */
     private static boolean isAlone(InstanceReport own, InstanceReport original) {
         boolean single = own.members().members().size() == 1 && own.outsiders().isEmpty();
-        return (single
-                        || Succession.follows(
-                                own.lineage().identity(), original.lineage().identity()))
+        return (single || own.lineage().byIdentity(original.lineage()) == GroupRelation.PREDECESSOR)
                 && own.members().members().stream()
                         .noneMatch(node -> !node.equals(own.id())
                                 && own.members()

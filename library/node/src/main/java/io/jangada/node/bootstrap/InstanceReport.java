@@ -1,6 +1,7 @@
 package io.jangada.node.bootstrap;
 
 import io.jangada.api.internal.Addresses;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.membership.Lineage;
 import io.jangada.core.message.HistoryNotice;
 import io.jangada.core.model.MemberInfo;
@@ -127,13 +128,13 @@ public record InstanceReport(
     }
 
     boolean isOfOtherGroup(InstanceReport other) {
-        Lineage.Relation relation = lineage.relationTo(other.lineage);
+        GroupRelation relation = lineage.relationTo(other.lineage);
         // A leader of the same group would have a folder in common with this membership, or a later one.
-        boolean rivals = relation == Lineage.Relation.UNKNOWN
+        boolean rivals = relation == GroupRelation.UNKNOWN
                 && other.leads()
                 && lineage.hasEvidence()
                 && other.lineage.hasEvidence();
-        return (relation == Lineage.Relation.OTHER || rivals) && !lagsBehind(other) && !other.lagsBehind(this);
+        return (relation.isSeparate() || rivals) && !lagsBehind(other) && !other.lagsBehind(this);
     }
 
     String describeGroup() {

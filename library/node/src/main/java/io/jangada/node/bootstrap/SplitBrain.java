@@ -1,6 +1,6 @@
 package io.jangada.node.bootstrap;
 
-import io.jangada.core.membership.Succession;
+import io.jangada.core.membership.GroupRelation;
 import java.util.Collections;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ public final class SplitBrain {
     /** Returns whether the other instance has an address of this group, and was recovered without this instance. */
     public static boolean yields(InstanceReport own, InstanceReport other) {
         long recorded = own.members().infoOf(own.id()).incarnation();
-        return Succession.follows(other.lineage().identity(), own.lineage().identity())
+        return own.lineage().byIdentity(other.lineage()) == GroupRelation.SUCCESSOR
                 && !own.lineage().isEmpty()
                 && own.members().isMember(own.id())
                 && (recorded == 0 || recorded == own.incarnation())
@@ -66,8 +66,7 @@ public final class SplitBrain {
                 || !other.members().isMember(other.id())
                 || !other.serves()
                 || !own.isOfOtherGroup(other)
-                || Succession.follows(own.lineage().identity(), other.lineage().identity())
-                || Succession.follows(other.lineage().identity(), own.lineage().identity())
+                || own.lineage().byIdentity(other.lineage()).isRecovery()
                 || isStranger(own, other)) {
             return null;
         }

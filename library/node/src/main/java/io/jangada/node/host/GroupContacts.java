@@ -3,7 +3,7 @@ package io.jangada.node.host;
 import io.jangada.api.GroupId;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
-import io.jangada.core.membership.Succession;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -143,10 +143,11 @@ final class GroupContacts {
             }
             GroupRow other = host.row(group);
             boolean agrees = other != null && own.hasSameLeader(other);
-            anyWaiting |= other != null
-                    && !agrees
-                    && (!own.isForeign(other) || Succession.follows(own.identity(), other.identity()));
-            anySuccessor |= other != null && Succession.follows(other.identity(), own.identity());
+            if (other != null) {
+                GroupRelation relation = GroupRelation.between(own.identity(), other.identity());
+                anyWaiting |= !agrees && (!own.isForeign(other) || relation == GroupRelation.PREDECESSOR);
+                anySuccessor |= relation == GroupRelation.SUCCESSOR;
+            }
             if (agrees) {
                 inContact.add(member);
                 awaitedSince.remove(member);
@@ -219,8 +220,9 @@ final class GroupContacts {
             return member;
         }
         GroupRow own = row;
-        boolean foreign = !Succession.areRelated(other.identity(), current.identity())
-                && (!member || (own != null && own.isForeign(other)));
+        boolean foreign =
+                !GroupRelation.between(current.identity(), other.identity()).isRelated()
+                        && (!member || (own != null && own.isForeign(other)));
         if (foreign && warned.compareAndSet(false, true)) {
             LOG.warn(
                     "group {} ignores node {}: that node has another group with this id, because one of the two was"
