@@ -4,4 +4,8 @@ module io.jangada.session {
     requires static transitive org.jspecify;
 
     exports io.jangada.session;
+    exports io.jangada.session.internal to
+            io.jangada.coordination,
+            io.jangada.objects,
+            io.jangada.remote;
 }

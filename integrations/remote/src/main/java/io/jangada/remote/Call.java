@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 final class Call {
     final byte[] bytes;
     final Duration timeout;
+    final long startNanos = System.nanoTime();
 
     /** Completes on the thread of the client. */
     final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
     private final @Nullable GroupId group;
-    private final long deadlineNanos;
 
-    /** True while a session has the command, so that it can take effect. */
+    /** True if {@link ClientSession} has received the command, so that it may take effect. */
     boolean submitted;
 
     /** The share of this call in the memory of its client. */
@@ -28,11 +28,10 @@ final class Call {
         this.group = group;
         this.bytes = bytes;
         this.timeout = timeout;
-        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
 
     long remainingNanos() {
-        return deadlineNanos - System.nanoTime();
+        return startNanos + timeout.toNanos() - System.nanoTime();
     }
 
     /** Ends this call with the reply to an executed request. */

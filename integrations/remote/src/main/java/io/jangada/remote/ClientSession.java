@@ -1,6 +1,6 @@
 package io.jangada.remote;
 
-import io.jangada.api.error.SessionExpiredException;
+import io.jangada.api.error.RaftException;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
@@ -9,19 +9,13 @@ import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
+import io.jangada.session.internal.ReopeningSession;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Submits the commands of a client to a {@link Session}, which repeats them. It opens a session for the first command,
- * and another one after an expiry. Runs on the thread of the client.
- */
+/** The sessions of a client, with their way to the group and their clock. Runs on the thread of the client. */
 final class ClientSession implements SessionClock {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final FrameBody.Failure NO_REPLY = new FrameBody.Failure(
@@ -29,74 +23,58 @@ final class ClientSession implements SessionClock {
 
     private final ClientContext client;
     private final Router router;
+    private final Sessions sessions;
 
-    /** The commands that wait for a session, each with the timer of its deadline. */
-    private final Map<Call, Future<?>> waiting = new LinkedHashMap<>();
-
-    private @Nullable Session<FrameBody> session;
     private SessionProposer proposer = new SessionProposer();
     private FrameBody.Failure lastFailure = NO_REPLY;
-    private boolean opening;
     private boolean closed;
 
     ClientSession(ClientContext client, Router router) {
         this.client = client;
         this.router = router;
+        this.sessions = new Sessions(client);
     }
 
     void submit(Call call) {
-        if (closed) {
-            return;
-        }
-        long nanos = call.remainingNanos();
-        if (nanos <= 0) {
-            failUnsent(call);
-        } else if (session == null || session.isOver()) {
-            waiting.put(call, client.after(nanos, () -> failUnsent(call)));
-            open();
-        } else {
-            call.submitted = true;
-            session.submit(call.bytes, Duration.ofNanos(nanos)).whenComplete((reply, failure) -> {
-                if (failure == null) {
-                    call.executed(reply);
-                } else if (failure instanceof SessionExpiredException expired && expired.safeToRetry()) {
-                    call.submitted = false;
-                    submit(call);
-                } else {
-                    call.fail(failure);
-                }
-            });
-        }
+        call.submitted = true;
+        sessions.submit(call.bytes, call.timeout, call.startNanos).whenComplete((reply, failure) -> {
+            if (failure == null) {
+                call.executed(reply);
+            } else {
+                call.fail(failure);
+            }
+        });
     }
 
-    private void failUnsent(Call call) {
-        waiting.remove(call);
-        // Even if the outcome of opening the session is unknown, this command had no effect.
-        FailureKind kind = lastFailure.kind() == FailureKind.UNKNOWN ? FailureKind.UNAVAILABLE : lastFailure.kind();
-        call.fail(kind.toException("The command could not be sent in a session within " + call.timeout.toMillis()
-                + " ms, and had no effect. " + lastFailure.reason()));
-    }
-
-    private void open() {
-        if (opening || closed || waiting.isEmpty()) {
-            return;
+    /** {@link RemoteClient} limits the commands that wait. */
+    private final class Sessions extends ReopeningSession<FrameBody> {
+        Sessions(ClientContext client) {
+            super(client.options(), ClientSession.this, Long.MAX_VALUE);
         }
-        opening = true;
-        proposer = new SessionProposer();
-        Session.open(proposer, client.options(), this).whenComplete((opened, failure) -> opened(opened));
-    }
 
-    private void opened(@Nullable Session<FrameBody> opened) {
-        opening = false;
-        if (opened == null) {
-            client.after(client.options().maxBackoff().toNanos(), this::open);
-            return;
+        @Override
+        protected CompletableFuture<Session<FrameBody>> open() {
+            proposer = new SessionProposer();
+            return Session.open(proposer, options, clock);
         }
-        session = opened;
-        List<Call> calls = List.copyOf(waiting.keySet());
-        waiting.values().forEach(timer -> timer.cancel(false));
-        waiting.clear();
-        calls.forEach(this::submit);
+
+        @Override
+        protected @Nullable Throwable failedToOpen(Throwable why) {
+            return null;
+        }
+
+        @Override
+        protected RaftException timedOut(Duration timeout) {
+            // Even if the outcome of opening the session is unknown, this command had no effect.
+            FailureKind kind = lastFailure.kind() == FailureKind.UNKNOWN ? FailureKind.UNAVAILABLE : lastFailure.kind();
+            return kind.toException("The command could not be sent in a session within " + timeout.toMillis()
+                    + " ms, and had no effect. " + lastFailure.reason());
+        }
+
+        @Override
+        protected RuntimeException closedFailure() {
+            return RemoteClient.closedException();
+        }
     }
 
     /** Sends the commands of one session. On hosts, each has the identity of the group that has opened the session. */
@@ -164,10 +142,15 @@ final class ClientSession implements SessionClock {
         });
     }
 
-    /** Stops all retries, and tries once to delete the session from the group. If that fails, the session expires. */
+    /**
+     * Fails the commands that wait for a session, stops all retries, and tries once to delete the session from the
+     * group. If that fails, the session expires.
+     */
     CompletableFuture<?> close() {
         closed = true;
-        return session == null || session.isOver()
+        Session<FrameBody> session = sessions.current();
+        sessions.close();
+        return session == null
                 ? CompletableFuture.completedFuture(null)
                 : proposer.send(SessionCommand.close(session.id(), System.currentTimeMillis()), CLOSE_TIMEOUT);
     }

@@ -232,6 +232,8 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
     }
 
     private CompletableFuture<Boolean> abort(List<Call> open) {
+        // This comes first, because it fails the submitted commands that are known to have no effect.
+        CompletableFuture<?> closing = session.close();
         for (Call call : open) {
             call.fail(
                     call.submitted
@@ -239,7 +241,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
                                     + " may or may not take effect. Read whether it did")
                             : closedException());
         }
-        return session.close().handle((reply, failure) -> failure == null);
+        return closing.handle((reply, failure) -> failure == null);
     }
 
     /**

@@ -3,26 +3,26 @@ package io.jangada.coordination.client;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
-import io.jangada.api.error.SessionExpiredException;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
+import io.jangada.session.internal.ReopeningSession;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Reaches the group through the node of this instance. The node belongs to the caller. */
 public final class MemberLink implements GroupLink {
     private final HeldQueries node;
     private final ClientTimes times;
     private final SessionClock clock;
-    private @Nullable CompletableFuture<Session<GroupAnswer>> session;
+    private final Sessions sessions;
 
     public MemberLink(HeldQueries node, ClientTimes times, SessionClock clock) {
         this.node = node;
         this.times = times;
         this.clock = clock;
+        this.sessions = new Sessions(times, clock);
         node.afterEachRestore(this::extendWait);
     }
 
@@ -35,36 +35,43 @@ public final class MemberLink implements GroupLink {
         });
     }
 
-    private synchronized CompletableFuture<Session<GroupAnswer>> session() {
-        if (session == null
-                || session.isCompletedExceptionally()
-                || (session.isDone() && session.join().isOver())) {
-            session = Session.open(node.plain(), times.sessionOptions(), clock);
+    /** {@link GroupCalls} limits the commands that wait. */
+    private final class Sessions extends ReopeningSession<GroupAnswer> {
+        Sessions(ClientTimes times, SessionClock clock) {
+            super(times.sessionOptions(), clock, Long.MAX_VALUE);
         }
-        return session;
+
+        @Override
+        protected CompletableFuture<Session<GroupAnswer>> open() {
+            return Session.open(node.plain(), options, clock);
+        }
+
+        /** Even if the outcome of opening the session is unknown, the commands were not sent. */
+        @Override
+        protected Throwable failedToOpen(Throwable why) {
+            return why instanceof RaftException known && known.hadNoEffect() && !(known instanceof NotLeaderException)
+                    ? known
+                    : timedOut(options.deadline());
+        }
+
+        /** A command waits for the end of the opening, so that a lease can report why that has failed. */
+        @Override
+        protected void startTimer(long delayNanos, Runnable timeOut) {}
+
+        @Override
+        protected RaftException timedOut(Duration timeout) {
+            return GroupCalls.notSent("Check that a majority of the members runs");
+        }
+
+        @Override
+        protected RuntimeException closedFailure() {
+            return GroupCalls.closedException();
+        }
     }
 
     @Override
     public CompletableFuture<GroupAnswer> command(GroupRequest command, Duration timeout) {
-        return submit(command.encode(), clock.nanoTime() + timeout.toNanos());
-    }
-
-    private CompletableFuture<GroupAnswer> submit(byte[] command, long deadlineNanos) {
-        return session()
-                .exceptionally(failure -> {
-                    // Even if the outcome of opening the session is unknown, the command was not sent.
-                    throw GroupCalls.cause(failure) instanceof RaftException known
-                                    && known.hadNoEffect()
-                                    && !(known instanceof NotLeaderException)
-                            ? known
-                            : GroupCalls.notSent("Check that a majority of the members runs");
-                })
-                .thenCompose(open -> open.submit(command, Duration.ofNanos(Math.max(1, restNanos(deadlineNanos)))))
-                .exceptionallyCompose(failure -> GroupCalls.cause(failure) instanceof SessionExpiredException expired
-                                && expired.safeToRetry()
-                                && restNanos(deadlineNanos) > ClientTimes.RETRY_NANOS
-                        ? pause().thenCompose(paused -> submit(command, deadlineNanos))
-                        : CompletableFuture.failedFuture(failure));
+        return sessions.submit(command.encode(), timeout, clock.nanoTime());
     }
 
     @Override
@@ -103,9 +110,7 @@ public final class MemberLink implements GroupLink {
     }
 
     @Override
-    public synchronized void close() {
-        if (session != null) {
-            session.thenAccept(Session::close);
-        }
+    public void close() {
+        sessions.close();
     }
 }

@@ -71,8 +71,9 @@ final class PlantedCoordinationBugsTest {
                 "waiter is not served|claim has no thread"),
         A_RETRY_OUTSIDE_ITS_SESSION(
                 "client/MemberLink",
-                "open.submit(command, Duration.ofNanos(Math.max(1, restNanos(deadlineNanos))))",
-                "open.submit(command, Duration.ofMillis(500)).exceptionallyCompose(failure -> open.submit(command))",
+                "sessions.submit(command.encode(), timeout, clock.nanoTime())",
+                "sessions.submit(command.encode(), Duration.ofMillis(500), clock.nanoTime())"
+                        + ".exceptionallyCompose(failure -> sessions.submit(command.encode()))",
                 "not linearizable: VIOLATION");
 
         private final String file;

@@ -1,0 +1,173 @@
+package io.jangada.session.internal;
+
+import io.jangada.api.error.OverloadedException;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.error.SessionExpiredException;
+import io.jangada.session.Session;
+import io.jangada.session.SessionClock;
+import io.jangada.session.SessionOptions;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Submits commands to a {@link Session}. It opens one for the first command, and another one after an expiry. A command
+ * moves to the next session only if it had no effect. Subclasses supply the way to the group and the errors.
+ *
+ * <p>Thread-safe. The lock keeps waiting commands in order, and futures can complete while it is held.
+ */
+public abstract class ReopeningSession<R> {
+    private static final int OVERHEAD_BYTES = 512;
+
+    protected final SessionOptions options;
+    protected final SessionClock clock;
+    private final long maxWaitingBytes;
+
+    /** The commands that wait for a session. Timers cannot be cancelled, so they refer only to the keys. */
+    private final Map<Object, Request<R>> waiting = new LinkedHashMap<>();
+
+    private long waitingBytes;
+    private boolean opening;
+    private boolean closed;
+    private @Nullable Session<R> session;
+
+    private static final class Request<R> extends CompletableFuture<R> {
+        final byte[] command;
+        final Duration timeout;
+        final long deadlineNanos;
+
+        Request(byte[] command, Duration timeout, long deadlineNanos) {
+            this.command = command;
+            this.timeout = timeout;
+            this.deadlineNanos = deadlineNanos;
+        }
+    }
+
+    protected ReopeningSession(SessionOptions options, SessionClock clock, long maxWaitingBytes) {
+        this.options = options;
+        this.clock = clock;
+        this.maxWaitingBytes = maxWaitingBytes;
+    }
+
+    protected abstract CompletableFuture<Session<R>> open();
+
+    /** Returns the failure of the waiting commands if {@link #open} has failed, or null to try again after a pause. */
+    protected abstract @Nullable Throwable failedToOpen(Throwable why);
+
+    /** Returns the failure of a command that has reached its deadline without a session. */
+    protected abstract RaftException timedOut(Duration timeout);
+
+    /** Returns the failure of a command that is not in a session at or after {@link #close}. */
+    protected abstract RuntimeException closedFailure();
+
+    /** Schedules the timeout of a command that waits for a session. */
+    protected void startTimer(long delayNanos, Runnable timeOut) {
+        clock.after(delayNanos, timeOut);
+    }
+
+    /** Executes a command exactly once within {@link SessionOptions#deadline}. Do not modify the array afterwards. */
+    public final CompletableFuture<R> submit(byte[] command) {
+        return submit(command, options.deadline(), clock.nanoTime());
+    }
+
+    /** Executes a command exactly once, within a timeout that has started at a time of the clock. */
+    public final CompletableFuture<R> submit(byte[] command, Duration timeout, long startNanos) {
+        Request<R> request = new Request<>(command, timeout, startNanos + timeout.toNanos());
+        send(request);
+        return request;
+    }
+
+    private void send(Request<R> request) {
+        try {
+            sendOrQueue(request);
+        } catch (RuntimeException | Error e) {
+            request.completeExceptionally(e);
+        }
+    }
+
+    private synchronized void sendOrQueue(Request<R> request) {
+        long leftNanos = request.deadlineNanos - clock.nanoTime();
+        Session<R> current = current();
+        if (closed || leftNanos <= 0) {
+            throw closed ? closedFailure() : timedOut(request.timeout);
+        } else if (current != null) {
+            current.submit(request.command, Duration.ofNanos(leftNanos)).whenComplete((result, failure) -> {
+                if (failure == null) {
+                    request.complete(result);
+                } else if (failure instanceof SessionExpiredException expired && expired.safeToRetry()) {
+                    send(request);
+                } else {
+                    request.completeExceptionally(failure);
+                }
+            });
+        } else if (waitingBytes > maxWaitingBytes) {
+            throw new OverloadedException(
+                    "Too many commands wait for the group. Wait until one completes, or raise the heap size (-Xmx)");
+        } else {
+            Object key = new Object();
+            startTimer(leftNanos, () -> timeOut(key));
+            waiting.put(key, request);
+            waitingBytes += request.command.length + OVERHEAD_BYTES;
+            openIfNeeded();
+        }
+    }
+
+    /** Returns the session, or null if none is open. */
+    public final synchronized @Nullable Session<R> current() {
+        return session == null || session.isOver() ? null : session;
+    }
+
+    private synchronized void timeOut(Object key) {
+        Request<R> request = waiting.remove(key);
+        if (request != null) {
+            waitingBytes -= request.command.length + OVERHEAD_BYTES;
+            request.completeExceptionally(timedOut(request.timeout));
+        }
+    }
+
+    private synchronized void openIfNeeded() {
+        if (!opening && !waiting.isEmpty()) {
+            opening = true;
+            try {
+                open().whenComplete(this::opened);
+            } catch (RuntimeException | Error e) {
+                opened(null, e);
+            }
+        }
+    }
+
+    private synchronized void opened(@Nullable Session<R> opened, @Nullable Throwable why) {
+        opening = false;
+        session = opened;
+        Throwable failure = why == null ? null : failedToOpen(why);
+        if (closed) {
+            close();
+        } else if (why == null) {
+            release(this::send);
+        } else if (failure != null) {
+            release(request -> request.completeExceptionally(failure));
+        } else {
+            clock.after(options.maxBackoff().toNanos(), this::openIfNeeded);
+        }
+    }
+
+    private void release(Consumer<Request<R>> action) {
+        List<Request<R>> requests = List.copyOf(waiting.values());
+        waiting.clear();
+        waitingBytes = 0;
+        requests.forEach(action);
+    }
+
+    /** Fails the waiting commands and all later ones, and {@linkplain Session#close closes} the session. */
+    public final synchronized void close() {
+        closed = true;
+        release(this::send);
+        if (session != null) {
+            session.close();
+        }
+    }
+}
