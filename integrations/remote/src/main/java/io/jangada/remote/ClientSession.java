@@ -8,11 +8,13 @@ import io.jangada.session.Proposer;
 import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import io.jangada.session.internal.ReopeningSession;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of a client, with their way to the group and their clock. Runs on the thread of the client. */
@@ -32,7 +34,7 @@ final class ClientSession implements SessionClock {
     ClientSession(ClientContext client, Router router) {
         this.client = client;
         this.router = router;
-        this.sessions = new Sessions(client);
+        this.sessions = new Sessions(client.options());
     }
 
     void submit(Call call) {
@@ -48,8 +50,8 @@ final class ClientSession implements SessionClock {
 
     /** {@link RemoteClient} limits the commands that wait. */
     private final class Sessions extends ReopeningSession<FrameBody> {
-        Sessions(ClientContext client) {
-            super(client.options(), ClientSession.this, Long.MAX_VALUE);
+        Sessions(SessionOptions options) {
+            super(options, ClientSession.this, Long.MAX_VALUE);
         }
 
         @Override
@@ -61,6 +63,13 @@ final class ClientSession implements SessionClock {
         @Override
         protected @Nullable Throwable failedToOpen(Throwable why) {
             return null;
+        }
+
+        /** A timer can last a day, and would keep a closed client in memory. */
+        @Override
+        protected void startTimer(CompletableFuture<FrameBody> result, long delayNanos, Runnable timeOut) {
+            Future<?> timer = client.after(delayNanos, timeOut);
+            result.whenComplete((reply, failure) -> timer.cancel(false));
         }
 
         @Override

@@ -56,7 +56,7 @@ public final class MemberLink implements GroupLink {
 
         /** A command waits for the end of the opening, so that a lease can report why that has failed. */
         @Override
-        protected void startTimer(long delayNanos, Runnable timeOut) {}
+        protected void startTimer(CompletableFuture<GroupAnswer> result, long delayNanos, Runnable timeOut) {}
 
         @Override
         protected RaftException timedOut(Duration timeout) {

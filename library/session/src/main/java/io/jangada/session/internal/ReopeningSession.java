@@ -7,9 +7,9 @@ import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionOptions;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +27,8 @@ public abstract class ReopeningSession<R> {
     protected final SessionClock clock;
     private final long maxWaitingBytes;
 
-    /** The commands that wait for a session. Timers cannot be cancelled, so they refer only to the keys. */
-    private final Map<Object, Request<R>> waiting = new LinkedHashMap<>();
+    /** The commands that wait for a session. */
+    private final Set<Request<R>> waiting = new LinkedHashSet<>();
 
     private long waitingBytes;
     private boolean opening;
@@ -64,8 +64,8 @@ public abstract class ReopeningSession<R> {
     /** Returns the failure of a command that is not in a session at or after {@link #close}. */
     protected abstract RuntimeException closedFailure();
 
-    /** Schedules the timeout of a command that waits for a session. */
-    protected void startTimer(long delayNanos, Runnable timeOut) {
+    /** Schedules the timeout of a command that waits for a session. The timer is useless once the result is done. */
+    protected void startTimer(CompletableFuture<R> result, long delayNanos, Runnable timeOut) {
         clock.after(delayNanos, timeOut);
     }
 
@@ -108,9 +108,8 @@ public abstract class ReopeningSession<R> {
             throw new OverloadedException(
                     "Too many commands wait for the group. Wait until one completes, or raise the heap size (-Xmx)");
         } else {
-            Object key = new Object();
-            startTimer(leftNanos, () -> timeOut(key));
-            waiting.put(key, request);
+            startTimer(request, leftNanos, () -> timeOut(request));
+            waiting.add(request);
             waitingBytes += request.command.length + OVERHEAD_BYTES;
             openIfNeeded();
         }
@@ -121,9 +120,8 @@ public abstract class ReopeningSession<R> {
         return session == null || session.isOver() ? null : session;
     }
 
-    private synchronized void timeOut(Object key) {
-        Request<R> request = waiting.remove(key);
-        if (request != null) {
+    private synchronized void timeOut(Request<R> request) {
+        if (waiting.remove(request)) {
             waitingBytes -= request.command.length + OVERHEAD_BYTES;
             request.completeExceptionally(timedOut(request.timeout));
         }
@@ -156,7 +154,7 @@ public abstract class ReopeningSession<R> {
     }
 
     private void release(Consumer<Request<R>> action) {
-        List<Request<R>> requests = List.copyOf(waiting.values());
+        List<Request<R>> requests = List.copyOf(waiting);
         waiting.clear();
         waitingBytes = 0;
         requests.forEach(action);
