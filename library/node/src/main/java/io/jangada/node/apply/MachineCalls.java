@@ -9,7 +9,7 @@ import io.jangada.api.Witness;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.SessionListener;
-import io.jangada.core.membership.Succession;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
@@ -219,7 +219,8 @@ final class MachineCalls<R> {
     private void applyOther(Entry entry) {
         if (entry.type() == EntryType.MEMBERSHIP) {
             Membership membership = MembershipCodec.decode(entry.payload());
-            if (Succession.follows(membership.identity(), trigger.identityBefore(entry.index()))) {
+            long before = trigger.identityBefore(entry.index());
+if (GroupRelation.between(before, membership.identity()) == GroupRelation.SUCCESSOR) {
                 call(
                         "StateMachine.groupRecovered",
                         entry,
