@@ -247,10 +247,9 @@ public final class Applier<R> extends SignalledWorker {
                 requests.addFrom(work);
                 cursor.advance(work);
             }
-            cursor.finishStep();
+            ApplyMode mode = cursor.finishStep();
             inbox.memory().update();
             overdue.check(cursor.appliedIndex(), nowNanos);
-            ApplyMode mode = cursor.mode();
             return mode == ApplyMode.NORMAL ? trigger.deadlineNanos() : failDelayed(mode, nowNanos);
         } catch (UserCalls.AbandonedException e) {
             failAll(RequestErrors::closed);

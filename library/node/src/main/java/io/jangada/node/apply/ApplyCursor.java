@@ -5,8 +5,8 @@ import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
-import io.jangada.node.apply.ApplyMode.Action;
 import io.jangada.node.compare.LocalDigests;
+import io.jangada.node.disk.AppliedBatches;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.disk.UnreadableEntryException;
 import io.jangada.node.memory.GroupMemory;
@@ -48,6 +48,7 @@ final class ApplyCursor<R> {
     private final Stores ports;
     private final LocalDigests digests;
     private final SnapshotWorker writer;
+    private final AppliedBatches batches;
     private final ApplyTimer timer;
     private final Deque<ApplyQueue.Commit<R>> commits = new ArrayDeque<>(1);
     /** The counter of the applier for the entries in memory. */
@@ -87,13 +88,14 @@ final class ApplyCursor<R> {
         this.ports = parts.stores();
         this.digests = parts.digests();
         this.writer = parts.writer();
+        this.batches = writer.batches();
         this.timer = new ApplyTimer(parts.meters());
         this.lastIndex = start.stateMachineIndex();
         this.appliedIndex = lastIndex;
         digests.loaded(start.recovered().applied());
     }
 
-    ApplyMode mode() {
+    private ApplyMode mode() {
         if (skips.isOpen()) {
             return ApplyMode.SKIP;
         }
@@ -136,14 +138,17 @@ final class ApplyCursor<R> {
         applyCommits();
     }
 
-    /** Continues the work that has waited, and ends the batch. */
-    void finishStep() throws IOException {
+    /** Continues the work that has waited, ends the batch, and returns the resulting mode. */
+    ApplyMode finishStep() throws IOException {
         applyCommits(); // A wait before a skipped command can end without new entries.
-        retryUnreadable();
+        UnreadableEntryException awaited = unreadable;
+        if (awaited != null) {
+            retry(awaited);
+        }
         if (restorer.isOpen() && unreadable == null) {
             runTrial();
         }
-        endBatch();
+        return endBatch();
     }
 
     private void applyCommits() throws IOException {
@@ -161,11 +166,7 @@ final class ApplyCursor<R> {
     }
 
     /** Continues if the awaited entry is readable, or if a snapshot that the core has committed covers it. */
-    private void retryUnreadable() throws IOException {
-        UnreadableEntryException awaited = unreadable;
-        if (awaited == null) {
-            return;
-        }
+    private void retry(UnreadableEntryException awaited) throws IOException {
         SnapshotMeta newest = ports.snapshots().newest().orElse(null);
         if (newest != null
                 && newest.index() >= awaited.index
@@ -298,15 +299,15 @@ final class ApplyCursor<R> {
         }
     }
 
-    /** Makes the effects of the applied entries visible. */
-    private void endBatch() {
+    /** Makes the effects of the applied entries visible, as far as the mode permits. Returns that mode. */
+    private ApplyMode endBatch() {
         machine.applyHeld();
         ApplyMode mode = mode();
-        if (!mode.permits(Action.END_BATCH)) {
-            return;
+        if (!mode.endsBatches()) {
+            return mode;
         }
         if (lastIndex > appliedIndex) {
-            if (mode.permits(Action.STORE_BATCH) && machine.endBatch(lastIndex, lastTerm)) {
+            if (mode.storesBatches() && machine.endBatch(lastIndex, lastTerm)) {
                 inbox.wake();
             }
             skips.batchEnded(lastIndex);
@@ -315,13 +316,13 @@ final class ApplyCursor<R> {
             timer.batchEnded(lastIndex - appliedIndex, lastIndex);
             appliedIndex = lastIndex;
         }
-        writer.batches().end();
+        batches.end();
         requests.deliverResults();
-        if (mode.permits(Action.READ)) {
+        if (mode.runsReads()) {
             digests.probe(calls);
             requests.runReads(appliedIndex);
         }
-        if (mode.permits(Action.SNAPSHOT)) {
+        if (mode.takesSnapshots()) {
             calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
             try {
                 trigger.batchEnded(appliedIndex, ports.clock());
@@ -329,6 +330,7 @@ final class ApplyCursor<R> {
                 calls.end();
             }
         }
+        return mode;
     }
 
     private void restore(SnapshotMeta snapshot) throws IOException {

@@ -1,6 +1,6 @@
 package io.jangada.node.apply;
 
-import java.util.stream.Stream;
+import java.util.List;
 
 /** The states of the {@link Applier}, with the actions that each permits. If several apply, the first one counts. */
 enum ApplyMode {
@@ -24,19 +24,11 @@ enum ApplyMode {
 
     NORMAL("", Action.END_BATCH, Action.STORE_BATCH, Action.READ, Action.SNAPSHOT);
 
-    enum Action {
-        /** Raise the applied index, and deliver the results. */
-        END_BATCH(1),
-        /** Call {@code StateMachine.batchApplied}, which can make the applied index durable. */
-        STORE_BATCH(2),
-        READ(4),
-        SNAPSHOT(8);
-
-        private final int bit;
-
-        Action(int bit) {
-            this.bit = bit;
-        }
+    private enum Action {
+        END_BATCH,
+        STORE_BATCH,
+        READ,
+        SNAPSHOT
     }
 
     private static final class Reasons {
@@ -45,15 +37,36 @@ enum ApplyMode {
     }
 
     private final String reason;
-    private final int permitted;
+    private final boolean endsBatches;
+    private final boolean storesBatches;
+    private final boolean runsReads;
+    private final boolean takesSnapshots;
 
     ApplyMode(String reason, Action... actions) {
+        List<Action> permitted = List.of(actions);
         this.reason = reason;
-        this.permitted = Stream.of(actions).mapToInt(action -> action.bit).sum();
+        this.endsBatches = permitted.contains(Action.END_BATCH);
+        this.storesBatches = permitted.contains(Action.STORE_BATCH);
+        this.runsReads = permitted.contains(Action.READ);
+        this.takesSnapshots = permitted.contains(Action.SNAPSHOT);
     }
 
-    boolean permits(Action action) {
-        return (permitted & action.bit) != 0;
+    /** Returns whether the applied index may rise, and commands may get their results. */
+    boolean endsBatches() {
+        return endsBatches;
+    }
+
+    /** Returns whether the node may call {@code batchApplied}, which can make the applied index durable. */
+    boolean storesBatches() {
+        return storesBatches;
+    }
+
+    boolean runsReads() {
+        return runsReads;
+    }
+
+    boolean takesSnapshots() {
+        return takesSnapshots;
     }
 
     /** Returns why a request fails that this mode does not serve. */

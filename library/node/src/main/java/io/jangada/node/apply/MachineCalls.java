@@ -127,7 +127,7 @@ final class MachineCalls<R> {
         return !held.isEmpty();
     }
 
-    /** Applies an entry, now or until {@link #endBatch} returns. */
+    /** Applies an entry, now or in {@link #applyHeld}. */
     void apply(Entry entry) throws IOException {
         if (isWitness() || skips.apply(entry)) {
             return;
@@ -253,9 +253,8 @@ final class MachineCalls<R> {
         }
     }
 
-    /** Ends the batch whose last entry has this index and term. Returns whether the next timer is earlier. */
+    /** Ends the batch at this index and term, after {@link #applyHeld}. Returns whether the next timer is earlier. */
     boolean endBatch(long index, long term) {
-        applyHeld();
         calls.begin("StateMachine.batchApplied");
         try {
             stateMachine.batchApplied(index, term);
