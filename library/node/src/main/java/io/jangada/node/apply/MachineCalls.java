@@ -220,7 +220,7 @@ final class MachineCalls<R> {
         if (entry.type() == EntryType.MEMBERSHIP) {
             Membership membership = MembershipCodec.decode(entry.payload());
             long before = trigger.identityBefore(entry.index());
-if (GroupRelation.between(before, membership.identity()) == GroupRelation.SUCCESSOR) {
+            if (GroupRelation.between(before, membership.identity()) == GroupRelation.SUCCESSOR) {
                 call(
                         "StateMachine.groupRecovered",
                         entry,

@@ -207,7 +207,8 @@ final class CarelessNode extends VirtualNode {
                         ports.snapshots(),
                         new InstanceTransport(ports.transport(), setup),
                         ports.clock()),
-                machine, seed);
+                machine,
+                seed);
     }
 
     private record Marks(Disk disk) implements MarkFolder {
