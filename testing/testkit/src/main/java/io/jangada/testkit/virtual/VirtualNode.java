@@ -104,21 +104,26 @@ public class VirtualNode {
         return requireNonNull(snapshots);
     }
 
-    /** Kills the process. A simulated disk loses all that was not synced. */
+    /** Kills the process. A simulated disk loses all that was not synced; the files of another disk are closed. */
     public final void kill() {
         if (process != null) {
             process.kill();
         }
         if (disk instanceof SimDisk simulated) {
             simulated.crash(Survival.NOTHING);
-        } else {
-            try (SegmentedLog unusedLog = log;
-                    SnapshotFiles unusedSnapshots = snapshots) {
-                log = null;
-                snapshots = null;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            return;
         }
+        try {
+            if (snapshots != null) {
+                snapshots.close();
+            }
+            if (log != null) {
+                log.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        snapshots = null;
+        log = null;
     }
 }
