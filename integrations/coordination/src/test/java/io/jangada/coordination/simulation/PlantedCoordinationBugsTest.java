@@ -29,11 +29,13 @@ final class PlantedCoordinationBugsTest {
     /** Saves the search for the bugs that few seeds find. */
     private static final Map<Bug, Integer> FIRST_SEEDS = Map.of(
             Bug.VALID_FROM_THE_ANSWER,
-            41,
+            83,
             Bug.NO_MARGIN_FOR_CLOCKS,
-            49,
-            Bug.NO_WAIT_IN_A_NEW_GROUP,
-            33,
+            17,
+            Bug.VALID_DURING_A_PAUSE,
+            32,
+            Bug.ONLY_THE_FIRST_RELEASE_IS_REPEATED,
+            26,
             Bug.A_RELEASE_PASSES_ITS_ACQUISITION,
             19);
 
