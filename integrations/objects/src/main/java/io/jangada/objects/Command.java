@@ -3,7 +3,7 @@ package io.jangada.objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a {@link Replicated} object, usually a record. Each member applies its own copy.
+ * A change of a {@link Replicated} object, usually a record.
  *
  * <pre>{@code
  * record Deposit(String account, long cents) implements Command<Bank, Long> {
@@ -18,7 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Command<S, R extends @Nullable Object> {
     /**
-     * Changes the state and returns the result. One thread makes all calls, also again after a restart.
+     * Changes the state and returns the result. Commands run one at a time.
+     *
+     * <p>In the {@linkplain Replicated#transactional transactional} mode, the leader runs the command on a copy of the
+     * state, and an exception changes nothing. The command can run again after a failover, but only one run takes
+     * effect. So emit an event for each effect outside the state.
+     *
+     * <p>In the other mode, each member runs the command, also again after a restart:
      *
      * <ul>
      *   <li>Use only this command, the state and the context: no clock, no I/O and no static variables.

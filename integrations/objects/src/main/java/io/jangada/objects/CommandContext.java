@@ -6,19 +6,40 @@ import java.util.Random;
 /** The time, random numbers and events of one {@link Command}. Valid only during its call. */
 public interface CommandContext {
     /**
-     * Returns the time of this command, in whole milliseconds. It is equal on all members, and decreases only after a
-     * restore.
+     * Returns the time of this command, in whole milliseconds. It decreases only after a restore. In the transactional
+     * mode, it is the clock of the leader. Otherwise it is equal on all members.
      */
     Instant now();
 
-    /** Returns random numbers that are equal on all members. They are predictable, so do not use them for secrets. */
+    /** Returns random numbers that are safe to store. They are predictable, so do not use them for secrets. */
     Random random();
 
     /**
      * Stores a copy of an event, for the {@link OutboxListener} of its class on the leader.
      *
      * @throws IllegalArgumentException if the event has no listener or cannot be stored, or if the events of this
-     *     command exceed 16 MiB
+     *     command exceed their limit
      */
     void emit(Object event);
+
+    /**
+     * Stores a copy of a registered command, which the leader runs once, at this time or later. It replaces a scheduled
+     * command with the same name. If the command throws an exception, the leader logs that and removes it.
+     *
+     * @param name at most 1,024 characters
+     * @throws IllegalArgumentException if the command is not registered or cannot be stored
+     * @throws UnsupportedOperationException if the object is not {@linkplain Replicated#transactional transactional}
+     */
+    default void schedule(String name, Instant time, Command<?, ?> command) {
+        throw new UnsupportedOperationException("Cannot schedule a command in this mode. Use Replicated.transactional");
+    }
+
+    /**
+     * Removes the scheduled command with this name, and returns whether it existed. It then never runs.
+     *
+     * @throws UnsupportedOperationException if the object is not {@linkplain Replicated#transactional transactional}
+     */
+    default boolean cancel(String name) {
+        throw new UnsupportedOperationException("Cannot cancel a command in this mode. Use Replicated.transactional");
+    }
 }

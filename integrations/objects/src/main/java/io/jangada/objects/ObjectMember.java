@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the parts of a replicated object to its node. It has no threads, so a simulation can run it. */
-final class ObjectMember<S> {
+final class ObjectMember<S> implements ObjectMode<S> {
     static final SessionOptions OPTIONS = SessionOptions.DEFAULT.withWaiting(true);
 
     final RaftNode<SessionReply<byte[]>> node;
@@ -51,12 +51,15 @@ final class ObjectMember<S> {
         machine.replaysAloneTo.complete(status.currentMembership().voters().size() == 1 ? status.lastIndex() : 0);
     }
 
-    void start() {
+    @Override
+    public void start() {
         gate.start();
         delivery.start();
     }
 
-    <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command, Executor callbacks) {
+    @Override
+    public <R extends @Nullable Object> CompletableFuture<R> execute(
+            Command<? super S, R> command, Executor callbacks) {
         requireOutside();
         boolean ofListener = Thread.currentThread().equals(delivery.caller);
         return machine.model.commandCodec.call(
@@ -79,7 +82,8 @@ final class ObjectMember<S> {
                 : CompletableFuture.completedFuture(reply);
     }
 
-    <R extends @Nullable Object> CompletableFuture<R> read(
+    @Override
+    public <R extends @Nullable Object> CompletableFuture<R> read(
             ReadLevel level, Query<? super S, R> query, Executor callbacks) {
         requireOutside();
         CompletableFuture<R> copied = node.read(level, () -> {
@@ -95,14 +99,41 @@ final class ObjectMember<S> {
         return ObjectReplies.passOn(copied, result -> result, callbacks);
     }
 
-    void requireOutside() {
+    @Override
+    public RaftNode<SessionReply<byte[]>> node() {
+        return node;
+    }
+
+    @Override
+    public RaftNode<SessionReply<byte[]>> nodeForClients() {
+        return gated;
+    }
+
+    @Override
+    public byte[] query(byte[] request) {
+        return machine.query(request);
+    }
+
+    @Override
+    public CompletableFuture<?> stopDelivery() {
+        return delivery.stop();
+    }
+
+    @Override
+    public boolean needsSnapshot() {
+        return !machine.enabled.isEmpty();
+    }
+
+    @Override
+    public void requireOutside() {
         if (Thread.currentThread().equals(machine.caller)) {
             throw new IllegalStateException(
                     "A command or query cannot call its Replicated. Use the state, or emit an event");
         }
     }
 
-    void closeSessions() {
+    @Override
+    public void closeSessions() {
         callerSession.close();
         ownSession.close();
     }

@@ -7,6 +7,7 @@ import io.jangada.objects.json.JsonIn;
 import io.jangada.objects.json.JsonOut;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.json.ValueShape;
+import io.jangada.objects.outcome.CommandEffect;
 import io.jangada.remote.NoResultException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,19 @@ final class ObjectReplies {
     }
 
     static byte[] failed(Throwable why) {
+        return failed(why, "");
+    }
+
+    /** Also names the superclasses of the exception, after its location. */
+    static byte[] failedWithParents(Throwable why) {
+        StringBuilder parents = new StringBuilder();
+        for (Class<?> type = why.getClass().getSuperclass(); type != Object.class; type = type.getSuperclass()) {
+            parents.append(CommandFailedException.PARENT).append(type.getName());
+        }
+        return failed(why, parents.toString());
+    }
+
+    private static byte[] failed(Throwable why, String parents) {
         String message =
                 Objects.requireNonNullElse(why.getMessage(), why.getClass().getName());
         String location = Stream.of(why.getStackTrace())
@@ -52,7 +66,7 @@ final class ObjectReplies {
                 .orElse("an unknown line");
         return RequestCodec.ofText(
                 FAILED,
-                why.getClass().getName() + "\n" + location + "\n"
+                why.getClass().getName() + "\n" + location + parents + "\n"
                         + message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)));
     }
 
@@ -76,6 +90,7 @@ final class ObjectReplies {
             case REJECTED -> new CommandRejectedException(RequestCodec.textOf(reply), null);
             case NO_RESULT -> new ResultLostException(RequestCodec.textOf(reply));
             case OVERLOADED -> new OverloadedException(RequestCodec.textOf(reply));
+            case CommandEffect.UNKNOWN -> new OutcomeUnknownException(RequestCodec.textOf(reply));
             default ->
                 new OutcomeUnknownException(
                         "The reply is not from a replicated object in format 1. Check the addresses");

@@ -1,6 +1,7 @@
 package io.jangada.objects;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.objects.outcome.OutcomeMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -60,7 +61,11 @@ final class ObjectSnapshot implements StateSnapshot {
 
     /** Reads the start of a snapshot, and returns its schema. */
     static String readSchema(DataInputStream in) throws IOException {
-        if (in.readInt() != MAGIC || in.readByte() != RequestCodec.FORMAT) {
+        int format = in.readInt() == MAGIC ? in.readByte() : 0;
+        if (format == OutcomeMachine.FORMAT) {
+            throw new IOException("The data was written with Replicated.transactional, so Replicated.builder cannot"
+                    + " use it. Start it with Replicated.transactional");
+        } else if (format != RequestCodec.FORMAT) {
             throw new IOException(
                     "The snapshot is not from a replicated object in format 1. Use the program that wrote it");
         }

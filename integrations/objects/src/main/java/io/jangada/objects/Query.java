@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Query<S, R extends @Nullable Object> {
     /**
-     * Returns the result, of which the caller gets a copy. Commands wait for this method. It must not change the state,
-     * or keep a reference to it. An exception fails only this call, with a {@link CommandFailedException}.
+     * Returns the result, of which the caller gets a copy. An exception fails only this call, with a
+     * {@link CommandFailedException}.
+     *
+     * <p>In the {@linkplain Replicated#transactional transactional} mode, the state is a private copy. In the other
+     * mode, commands wait for this method, and it must not change the state or keep a reference to it.
      */
     R readFrom(S state) throws Exception;
 }

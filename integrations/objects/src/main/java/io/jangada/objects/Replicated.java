@@ -7,6 +7,10 @@ import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
+import io.jangada.objects.outcome.ChangeFeed;
+import io.jangada.objects.outcome.CommandRunner;
+import io.jangada.objects.outcome.OutcomeMachine;
+import io.jangada.objects.outcome.Surroundings;
 import io.jangada.remote.RemoteServer;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionClock;
@@ -14,10 +18,14 @@ import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -28,8 +36,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * A member of a group that replicates a plain Java object.
  *
  * <pre>{@code
- * Replicated<Bank> bank = Replicated.builder(Bank::new)
+ * Replicated<Bank> bank = Replicated.transactional(Bank::new)
  *         .commands(Deposit.class)
  *         .members("10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000")
  *         .directory(Path.of("bank"))
@@ -61,12 +71,8 @@ public final class Replicated<S> implements AutoCloseable {
     private static final int LISTENER_WAIT_SECONDS = 3;
     private static final int SNAPSHOT_WAIT_SECONDS = 15;
 
-    private final ObjectMember<S> member;
-    private final ExecutorService listenerThread = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "jangada-events");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ObjectMode<S> member;
+    private final ExecutorService threads;
     private final ForkJoinPool callbacks = new ForkJoinPool(
             Math.max(MIN_CALLBACK_THREADS, Runtime.getRuntime().availableProcessors()),
             ForkJoinPool.defaultForkJoinWorkerThreadFactory,
@@ -76,21 +82,36 @@ public final class Replicated<S> implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable RemoteServer server;
 
-    private Replicated(
-            RaftNode<SessionReply<byte[]>> node,
-            ObjectMachine<S> machine,
-            SessionOptions options,
-            OutboxListener<Object> listener) {
-        this.member = new ObjectMember<>(node, machine, options, SessionClock.system(), listener, listenerThread);
+    /**
+     * An event that the listener has not accepted yet.
+     *
+     * @param type the stored name of its class
+     * @param json its stored form
+     */
+    public record PendingEvent(long id, String type, String json) {}
+
+    private Replicated(ObjectMode<S> member, ExecutorService threads) {
+        this.member = member;
+        this.threads = threads;
     }
 
     /**
-     * Returns a builder.
+     * Returns a builder for an object whose commands are transactions. The leader runs each command on a copy of the
+     * state, and the log stores its changes. The collections of the state are {@link Table}s.
+     *
+     * @param initialState returns a new object. Each command and query calls it, so it must be fast
+     */
+    public static <S> Builder<S> transactional(Supplier<? extends S> initialState) {
+        return new Builder<>(requireNonNull(initialState, "initialState"), true);
+    }
+
+    /**
+     * Returns a builder for an object whose commands run on all members.
      *
      * @param initialState returns a new, equal object in each call and on all members
      */
     public static <S> Builder<S> builder(Supplier<? extends S> initialState) {
-        return new Builder<>(requireNonNull(initialState, "initialState"));
+        return new Builder<>(requireNonNull(initialState, "initialState"), false);
     }
 
     /**
@@ -114,7 +135,37 @@ public final class Replicated<S> implements AutoCloseable {
 
     /** Returns the node, for its status, metrics and backups. */
     public RaftNode<?> node() {
-        return member.node;
+        return member.node();
+    }
+
+    /**
+     * Returns up to {@code limit} of the oldest undelivered events. If a listener keeps failing, its event is the
+     * first.
+     *
+     * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}
+     */
+    public CompletableFuture<List<PendingEvent>> pendingEvents(int limit) {
+        return transactionalMember().pendingEvents(limit, this::complete);
+    }
+
+    /**
+     * Removes an undelivered event on all members, and returns whether it existed.
+     *
+     * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}
+     */
+    public CompletableFuture<Boolean> dropEvent(long id) {
+        return transactionalMember().dropEvent(id, this::complete);
+    }
+
+    private TransactionalMember<S> transactionalMember() {
+        requireTransactional(member instanceof TransactionalMember);
+        return (TransactionalMember<S>) member;
+    }
+
+    private static void requireTransactional(boolean transactional) {
+        if (!transactional) {
+            throw new IllegalStateException("This method is not available in this mode. Use Replicated.transactional");
+        }
     }
 
     private void complete(Runnable task) {
@@ -135,7 +186,7 @@ public final class Replicated<S> implements AutoCloseable {
         member.requireOutside();
         if (closed.compareAndSet(false, true)) {
             Optional.ofNullable(server).ifPresent(RemoteServer::close);
-            await("removing the delivered events", member.delivery.stop(), LISTENER_WAIT_SECONDS);
+            await("removing the delivered events", member.stopDelivery(), LISTENER_WAIT_SECONDS);
             member.closeSessions();
             takeLastSnapshot();
             try {
@@ -145,16 +196,17 @@ public final class Replicated<S> implements AutoCloseable {
             }
         }
         try {
-            member.node.close();
+            member.node().close();
         } finally {
-            listenerThread.shutdownNow();
+            member.nodeClosed();
+            threads.shutdownNow();
             callbacks.shutdown();
         }
     }
 
     private void takeLastSnapshot() {
-        if (!member.machine.enabled.isEmpty() && member.node.status().failure() == null) {
-            await("a snapshot", member.node.takeSnapshot(), SNAPSHOT_WAIT_SECONDS);
+        if (member.needsSnapshot() && member.node().status().failure() == null) {
+            await("a snapshot", member.node().takeSnapshot(), SNAPSHOT_WAIT_SECONDS);
         }
     }
 
@@ -187,14 +239,22 @@ public final class Replicated<S> implements AutoCloseable {
         private Consumer<Jangada<?>> nodeSettings = node -> {};
         private Consumer<RemoteServer.Builder<?>> serverSettings = server -> {};
         private BooleanSupplier delivers = () -> true;
-        private SessionOptions options = ObjectMember.OPTIONS;
+        private SessionOptions options;
+        private final boolean transactional;
+        private final Set<String> discarded = new HashSet<>();
+        private final List<Function<TransactionalModel<S>, Consumer<ChangeFeed.Difference>>> changes =
+                new ArrayList<>();
+        private Duration commandTimeLimit = Duration.ofSeconds(5);
+        private long maxStateBytes = Runtime.getRuntime().maxMemory() / 4;
         private @Nullable String clientAddress;
 
-        private Builder(Supplier<? extends S> initialState) {
+        private Builder(Supplier<? extends S> initialState, boolean transactional) {
             this.initialState = initialState;
+            this.transactional = transactional;
+            this.options = transactional ? TransactionalMember.OPTIONS : ObjectMember.OPTIONS;
         }
 
-        /** Registers classes of {@link Command}. Later releases must keep them. */
+        /** Registers classes of {@link Command}. Later releases must keep them, unless the object is transactional. */
         public Builder<S> commands(Class<?>... classes) {
             commands.addAll(List.of(classes));
             return this;
@@ -228,6 +288,65 @@ public final class Replicated<S> implements AutoCloseable {
             requireNonNull(condition, "condition");
             BooleanSupplier earlier = delivers;
             delivers = () -> earlier.getAsBoolean() && condition.getAsBoolean();
+            return this;
+        }
+
+        /**
+         * Adds a listener that gets a copy of the state on this member: at the start, and after each change. It has its
+         * own thread, and one call can cover several commands. Only for a transactional object.
+         */
+        public Builder<S> onChange(Consumer<? super S> listener) {
+            requireTransactional(transactional);
+            requireNonNull(listener, "listener");
+            changes.add(model -> model.ofState(listener));
+            return this;
+        }
+
+        /**
+         * Adds a listener for the rows of a table, as {@link #onChange} does. It gets all rows at the start, and then
+         * the key and the latest value of each changed row. The value of a removed row is null.
+         *
+         * @param table returns the field of the state
+         */
+        public <K, V> Builder<S> onRowChange(
+                Function<? super S, ? extends Map<K, V>> table, BiConsumer<? super K, ? super @Nullable V> listener) {
+            requireTransactional(transactional);
+            requireNonNull(table, "table");
+            requireNonNull(listener, "listener");
+            changes.add(model -> model.ofRows(table, listener));
+            return this;
+        }
+
+        /** Sets the time after which the leader rejects a running command: 5 s by default. Only if transactional. */
+        public Builder<S> commandTimeLimit(Duration limit) {
+            requireTransactional(transactional);
+            if (limit.toNanos() <= 0) {
+                throw new IllegalArgumentException("commandTimeLimit is " + limit + "; it must be positive");
+            }
+            commandTimeLimit = limit;
+            return this;
+        }
+
+        /**
+         * Sets the size above which the leader rejects commands that enlarge the state: a quarter of its heap by
+         * default. Each row counts with its key, its JSON and 128 bytes. Only for a transactional object.
+         */
+        public Builder<S> maxStateBytes(long bytes) {
+            requireTransactional(transactional);
+            if (bytes <= 0) {
+                throw new IllegalArgumentException("maxStateBytes is " + bytes + "; it must be positive");
+            }
+            maxStateBytes = bytes;
+            return this;
+        }
+
+        /**
+         * Drops the stored values of removed fields, such as {@code "Order.note"}, whenever a command uses their row.
+         * By default they are kept for a rollback. Only for a transactional object.
+         */
+        public Builder<S> discardFields(String... names) {
+            requireTransactional(transactional);
+            discarded.addAll(List.of(names));
             return this;
         }
 
@@ -276,17 +395,14 @@ public final class Replicated<S> implements AutoCloseable {
          * @throws IllegalArgumentException if a class cannot be stored. The message has the path of the field
          */
         public Replicated<S> start() throws IOException {
-            ObjectMachine<S> machine = new ObjectMachine<>(model());
-            Jangada<SessionReply<byte[]>> node = Jangada.builder(machine.sessions);
-            nodeSettings.accept(node);
-            Replicated<S> started = new Replicated<>(node.start(), machine, options, listeners);
+            Replicated<S> started = transactional ? startTransactional() : startDeterministic();
             try {
                 if (clientAddress != null) {
-                    RemoteServer.Builder<?> server = RemoteServer.builder(started.member.gated, ResultCodec.BYTES);
+                    RemoteServer.Builder<?> server =
+                            RemoteServer.builder(started.member.nodeForClients(), ResultCodec.BYTES);
                     serverSettings.accept(server);
-                    started.server = server.queries(machine::query).start(clientAddress);
+                    started.server = server.queries(started.member::query).start(clientAddress);
                 }
-                started.member.delivery.permitted = delivers;
                 started.member.start();
                 Runtime.getRuntime().addShutdownHook(started.atExit);
                 return started;
@@ -296,7 +412,57 @@ public final class Replicated<S> implements AutoCloseable {
             }
         }
 
+        private RaftNode<SessionReply<byte[]>> startNode(StateMachine<SessionReply<byte[]>> machine)
+                throws IOException {
+            Jangada<SessionReply<byte[]>> node = Jangada.builder(machine);
+            nodeSettings.accept(node);
+            return node.start();
+        }
+
+        private Replicated<S> startDeterministic() throws IOException {
+            ObjectMachine<S> machine = new ObjectMachine<>(model());
+            ExecutorService listenerThread = Executors.newSingleThreadExecutor(task -> {
+                Thread thread = new Thread(task, "jangada-events");
+                thread.setDaemon(true);
+                return thread;
+            });
+            ObjectMember<S> member = new ObjectMember<>(
+                    startNode(machine.sessions), machine, options, SessionClock.system(), listeners, listenerThread);
+            member.delivery.permitted = delivers;
+            return new Replicated<>(member, listenerThread);
+        }
+
+        private Replicated<S> startTransactional() throws IOException {
+            TransactionalMember.Setup<S> setup = setup();
+            OutcomeMachine machine = new OutcomeMachine();
+            ExecutorService threads = Surroundings.newThreads();
+            return new Replicated<>(
+                    new TransactionalMember<>(startNode(machine), machine, setup, Surroundings.on(threads)), threads);
+        }
+
+        TransactionalMember.Setup<S> setup() {
+            TransactionalModel<S> model = new TransactionalModel<>(initialState, commands, queries, events, discarded);
+            OutboxListener<Object> listener = listeners;
+            BooleanSupplier permitted = delivers;
+            return new TransactionalMember.Setup<>(
+                    model,
+                    (id, event) -> {
+                        boolean receives = permitted.getAsBoolean();
+                        if (receives) {
+                            listener.onEvent(id, model.eventOf(event));
+                        }
+                        return receives;
+                    },
+                    changes.stream().map(each -> each.apply(model)).toList(),
+                    options,
+                    new CommandRunner.Bounds(commandTimeLimit, maxStateBytes));
+        }
+
         ObjectModel<S> model() {
+            if (transactional) {
+                throw new IllegalStateException("A transactional object has no test machine, because its commands need"
+                        + " not be deterministic. Call them on a new state, or start a member with inMemory()");
+            }
             return new ObjectModel<>(initialState, commands, queries, events);
         }
 

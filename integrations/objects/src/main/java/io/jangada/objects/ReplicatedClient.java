@@ -3,12 +3,23 @@ package io.jangada.objects;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ReadLevel;
+import io.jangada.api.error.CommandRejectedException;
+import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.RequestBindings;
+import io.jangada.objects.json.Shapes;
+import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.OutcomeNode;
 import io.jangada.remote.RemoteClient;
 import io.jangada.session.ResultCodec;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +38,8 @@ public final class ReplicatedClient<S> implements AutoCloseable {
     private final RemoteClient<byte[]> remote;
     private final RequestCodec commands = new RequestCodec(RequestCodec.COMMAND);
     private final RequestCodec queries = new RequestCodec(RequestCodec.QUERY);
+    private final Map<Class<?>, RequestBindings> boundCommands = new ConcurrentHashMap<>();
+    private final Map<Class<?>, RequestBindings> boundQueries = new ConcurrentHashMap<>();
 
     private ReplicatedClient(RemoteClient<byte[]> remote) {
         this.remote = remote;
@@ -51,7 +64,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     /** Applies a command exactly once, as {@link Replicated#execute} does. */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
-        return commands.call(requireNonNull(command, "command"), remote::propose, Runnable::run);
+        return call(commands, requireNonNull(command, "command"), remote::propose);
     }
 
     /** Runs a registered query. The result includes every command that had completed before. */
@@ -61,7 +74,51 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     /** Runs a registered query with another consistency. */
     public <R extends @Nullable Object> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {
-        return queries.call(requireNonNull(query, "query"), bytes -> remote.read(level, bytes), Runnable::run);
+        return call(queries, requireNonNull(query, "query"), bytes -> remote.read(level, bytes));
+    }
+
+    /** Members of both modes accept format 1. Other classes get a letter that only the transactional mode accepts. */
+    private <R extends @Nullable Object> CompletableFuture<R> call(
+            RequestCodec common, Object request, Function<byte[], CompletableFuture<byte[]>> sender) {
+        AtomicBoolean sent = new AtomicBoolean();
+        CompletableFuture<R> first = common.call(
+                request,
+                bytes -> {
+                    sent.set(true);
+                    return sender.apply(bytes);
+                },
+                Runnable::run);
+        if (sent.get()) {
+            return first;
+        }
+        boolean isCommand = common == commands;
+        RequestBindings codec;
+        try {
+            codec = (isCommand ? boundCommands : boundQueries)
+                    .computeIfAbsent(
+                            Shapes.classOf(request), type -> bind(type, isCommand ? Command.class : Query.class));
+        } catch (UnstorableException e) {
+            return CompletableFuture.failedFuture(new CommandRejectedException(e.getMessage(), e));
+        }
+        byte kind = isCommand ? OutcomeNode.CLIENT_COMMAND : TransactionalModel.CLIENT_QUERY;
+        CompletableFuture<R> second = TransactionalModel.call(
+                codec, request, json -> sender.apply(RequestCodec.framed(kind, json)), Runnable::run);
+        return ObjectReplies.passOn(
+                second.exceptionallyCompose(failure -> isFromOtherMode(failure) ? first : second),
+                result -> result,
+                Runnable::run);
+    }
+
+    private static boolean isFromOtherMode(Throwable failure) {
+        return ObjectReplies.causeOf(failure) instanceof CommandRejectedException rejected
+                && String.valueOf(rejected.getMessage()).contains("The bytes are no ");
+    }
+
+    private static RequestBindings bind(Class<?> request, Class<?> contract) {
+        Bindings bindings = TransactionalModel.newBindings(Set.of());
+        RequestBindings codec = new RequestBindings(bindings, contract, List.of(request), null);
+        bindings.requireNoProblems();
+        return codec;
     }
 
     @Override

@@ -66,7 +66,7 @@ final class ScalarShape extends ValueShape {
         add(ZoneId.class, ZoneId::of);
     }
 
-    private final Class<?> boxed;
+    final Class<?> boxed;
     private final Function<String, ?> parser;
     private final @Nullable Object zero;
 
@@ -115,6 +115,10 @@ final class ScalarShape extends ValueShape {
                         ? in.json.currentToken().isBoolean()
                         : in.json.currentToken().isScalarValue());
         return parser.apply(limited(in.json.getText()));
+    }
+
+    Object parse(String text) {
+        return parser.apply(type == String.class ? text : limited(text));
     }
 
     private String limited(String text) {

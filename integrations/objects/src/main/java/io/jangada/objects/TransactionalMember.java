@@ -1,0 +1,185 @@
+package io.jangada.objects;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.Observation;
+import io.jangada.api.RaftNode;
+import io.jangada.api.ReadLevel;
+import io.jangada.objects.json.BindingScope;
+import io.jangada.objects.outcome.ChangeFeed;
+import io.jangada.objects.outcome.CommandRunner;
+import io.jangada.objects.outcome.EventPump;
+import io.jangada.objects.outcome.OutcomeMachine;
+import io.jangada.objects.outcome.OutcomeNode;
+import io.jangada.objects.outcome.RowMap;
+import io.jangada.objects.outcome.Surroundings;
+import io.jangada.session.SessionOptions;
+import io.jangada.session.SessionReply;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the parts of the transactional mode to a node. It has no threads, so a simulation can run it. */
+final class TransactionalMember<S> implements ObjectMode<S> {
+    /** A command stays in flight for two commits. */
+    static final SessionOptions OPTIONS = ObjectMember.OPTIONS.withMaxInFlight(256);
+
+    /** The classes, the listeners and the settings of a member. */
+    record Setup<S>(
+            TransactionalModel<S> model,
+            EventPump.Receiver events,
+            List<Consumer<ChangeFeed.Difference>> changes,
+            SessionOptions options,
+            CommandRunner.Bounds bounds) {}
+
+    private final RaftNode<SessionReply<byte[]>> node;
+    private final OutcomeMachine machine;
+    private final Setup<S> setup;
+    private final Surroundings surroundings;
+    private final OutcomeNode callers;
+    private final EventPump delivery;
+    private final SessionKeeper callerSession;
+
+    /** For the listener and the operator, who must not queue after other callers. */
+    private final SessionKeeper ownSession;
+
+    private final AtomicBoolean marked = new AtomicBoolean();
+    private volatile @Nullable CommandRunner runner;
+
+    TransactionalMember(
+            RaftNode<SessionReply<byte[]>> node, OutcomeMachine machine, Setup<S> setup, Surroundings surroundings) {
+        this.node = node;
+        this.machine = machine;
+        this.setup = setup;
+        this.surroundings = surroundings;
+        this.callers = new OutcomeNode(node, machine, setup.options.deadline(), surroundings);
+        this.delivery = new EventPump(node, machine, setup.events, surroundings);
+        this.callerSession = new SessionKeeper(callers, setup.options, surroundings.clock());
+        this.ownSession = new SessionKeeper(callers, OPTIONS, surroundings.clock());
+    }
+
+    @Override
+    public void start() {
+        machine.onChange(this::changed);
+        setup.changes.forEach(listener -> new ChangeFeed(machine, listener, surroundings).start());
+        Observation unused = node.whileLeading(term -> {
+            CommandRunner started = new CommandRunner(
+                    term,
+                    machine,
+                    (request, call, nowMillis) -> setup.model.run(request, call, nowMillis, surroundings.random()),
+                    setup.bounds,
+                    surroundings);
+            runner = started;
+            term.ended().thenRun(() -> runner = null);
+            started.wake();
+            delivery.lead(term);
+        });
+    }
+
+    private void changed() {
+        CommandRunner current = runner;
+        if (current != null) {
+            current.wake();
+        }
+        if (machine.version().isUsed() && !marked.get() && marked.compareAndSet(false, true)) {
+            surroundings.threads().execute(() -> {
+                if (needsSnapshot()) {
+                    node.takeSnapshot();
+                }
+            });
+        }
+    }
+
+    /** The other mode refuses a snapshot of this one when it starts, but a log only when it applies it. */
+    @Override
+    public boolean needsSnapshot() {
+        return machine.version().isUsed() && node.newestSnapshot().isEmpty();
+    }
+
+    @Override
+    public <R extends @Nullable Object> CompletableFuture<R> execute(
+            Command<? super S, R> command, Executor callbacks) {
+        requireOutside();
+        boolean ofListener = delivery.isInListener();
+        byte kind = ofListener ? OutcomeMachine.LISTENER_COMMAND : OutcomeMachine.COMMAND;
+        return TransactionalModel.call(
+                setup.model.commands,
+                command,
+                json -> (ofListener ? ownSession : callerSession).submit(TransactionalModel.framed(kind, json)),
+                callbacks);
+    }
+
+    @Override
+    public <R extends @Nullable Object> CompletableFuture<R> read(
+            ReadLevel level, Query<? super S, R> query, Executor callbacks) {
+        requireOutside();
+        CompletableFuture<R> result = callers.query(level, call -> setup.model.read(query, call));
+        return ObjectReplies.passOn(result, value -> value, callbacks);
+    }
+
+    CompletableFuture<List<Replicated.PendingEvent>> pendingEvents(int limit, Executor callbacks) {
+        return ObjectReplies.passOn(
+                node.read(() -> machine.version().events()),
+                events -> events.rows().entrySet().stream()
+                        .limit(limit)
+                        .map(event -> new Replicated.PendingEvent(
+                                RowMap.numberOf(event.getKey()),
+                                requireNonNull(BindingScope.parse(event.getValue(), 0)
+                                                .get(0))
+                                        .asText(),
+                                new String(event.getValue(), StandardCharsets.UTF_8)))
+                        .toList(),
+                callbacks);
+    }
+
+    CompletableFuture<Boolean> dropEvent(long id, Executor callbacks) {
+        requireOutside();
+        return ObjectReplies.passOn(
+                ownSession.submit(OutcomeMachine.numbered(OutcomeMachine.DROP, id)),
+                reply -> Boolean.valueOf(RequestCodec.textOf(reply)),
+                callbacks);
+    }
+
+    @Override
+    public RaftNode<SessionReply<byte[]>> node() {
+        return node;
+    }
+
+    @Override
+    public RaftNode<SessionReply<byte[]>> nodeForClients() {
+        return callers;
+    }
+
+    @Override
+    public byte[] query(byte[] request) {
+        return setup.model.query(request, OutcomeNode.currentRead());
+    }
+
+    @Override
+    public void requireOutside() {
+        if (setup.model.isInCommand()) {
+            throw new IllegalStateException(
+                    "A command cannot call its Replicated. Use the state, emit an event, or schedule a command");
+        }
+    }
+
+    @Override
+    public CompletableFuture<?> stopDelivery() {
+        return delivery.stop();
+    }
+
+    @Override
+    public void closeSessions() {
+        callerSession.close();
+        ownSession.close();
+    }
+
+    @Override
+    public void nodeClosed() {
+        callers.endCalls();
+    }
+}

@@ -1,0 +1,175 @@
+package io.jangada.objects;
+
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.jangada.objects.json.Binding;
+import io.jangada.objects.json.BindingScope;
+import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.RowMap;
+import io.jangada.objects.outcome.TableRows;
+import io.jangada.objects.outcome.TableSet;
+import io.jangada.objects.outcome.UserCall;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The private copy of the state for one command or query. It decodes the rows that the call uses. Not thread-safe. */
+final class WorkingCopy<S> {
+    private static final int MAX_ROW_BYTES = 1 << 20;
+    private static final long MAX_USED_BYTES = 64 << 20;
+    private static final long MAX_CHANGED_BYTES = 16 << 20;
+
+    /** The table whose only row has the fields of the state. */
+    private static final String ROOT = "state";
+
+    final S state;
+    private final Bindings.OfState bindings;
+    private final UserCall call;
+    private final boolean writes;
+    private final BindingScope scope = new BindingScope(BindingScope.Use.ROW);
+    private final List<Attached> tables = new ArrayList<>();
+    private final @Nullable JsonNode storedRoot;
+    private long usedBytes;
+    private long changedBytes;
+
+    /**
+     * @param initial the state if the data has none. Its rows are added to each table that the data does not know
+     * @param writes whether the changes will be stored
+     */
+    WorkingCopy(Bindings.OfState bindings, Supplier<? extends S> initial, UserCall call, boolean writes) {
+        this.bindings = bindings;
+        this.call = call;
+        this.writes = writes;
+        byte[] root = call.data.table(ROOT).rows().get("");
+        this.storedRoot = root == null ? null : BindingScope.parse(root, 0);
+        this.state = storedRoot == null
+                ? initial.get()
+                : (S) requireNonNull(scope.readPart(bindings.root(), storedRoot, "the state"));
+        for (Binding.OfTable table : bindings.tables()) {
+            tables.add(new Attached(table, storedRoot == null ? null : storedRoot.get(table.name)));
+        }
+    }
+
+    /** Returns the name under which the data has a table. */
+    static String nameOf(Binding.OfTable table) {
+        return "." + table.name;
+    }
+
+    /** Counts memory that the command retains, and ends a call that was abandoned. */
+    void charge(long bytes) {
+        usedBytes += bytes;
+        if (call.isAbandoned()) {
+            throw new UnstorableException("The call has exceeded its time limit. Do less in one call");
+        } else if (usedBytes > MAX_USED_BYTES) {
+            throw new UnstorableException("It uses more than " + MAX_USED_BYTES
+                    + " bytes of rows, events and timers. Use a range of keys, or divide it into several commands");
+        }
+    }
+
+    /** Returns the rows that differ from the stored ones. */
+    List<TableSet.Change> changes(boolean limited) {
+        charge(0);
+        List<TableSet.Change> changes = new ArrayList<>();
+        for (Attached table : tables) {
+            if (table.binding.in(state) != table.table) {
+                throw new UnstorableException(
+                        "It has replaced the table " + table.binding.field.getName() + ". Call clear() on it instead");
+            }
+            TableRows rows = table.table.rows;
+            for (String key : rows.removed) {
+                if (!rows.touched.containsKey(key) && table.stored.rows().containsKey(key)) {
+                    changes.add(new TableSet.Change(nameOf(table.binding), key, null));
+                }
+            }
+            for (Map.Entry<String, Map.Entry<Object, Object>> row : List.copyOf(rows.touched.entrySet())) {
+                String path =
+                        table.binding.field.getName() + "[" + row.getValue().getKey() + "]";
+                byte[] bytes = scope.write(
+                        table.binding.rows,
+                        row.getValue().getValue(),
+                        table.extended.get(row.getKey()),
+                        path,
+                        MAX_ROW_BYTES);
+                addIfChanged(
+                        changes,
+                        new TableSet.Change(nameOf(table.binding), row.getKey(), bytes),
+                        table.binding.rows,
+                        path);
+                if (limited && changedBytes > MAX_CHANGED_BYTES) {
+                    throw new UnstorableException("It changes more than " + MAX_CHANGED_BYTES
+                            + " bytes of rows. Store a shared value once, or divide it into several commands");
+                }
+            }
+        }
+        byte[] root = scope.write(bindings.root(), state, storedRoot, "the state", MAX_ROW_BYTES);
+        addIfChanged(changes, new TableSet.Change(ROOT, "", root), bindings.root(), "the state");
+        scope.requireNothingLost();
+        return changes;
+    }
+
+    private void addIfChanged(List<TableSet.Change> changes, TableSet.Change row, Binding binding, String path) {
+        byte[] bytes = requireNonNull(row.value());
+        if (!Arrays.equals(bytes, call.data.table(row.table()).rows().get(row.key()))) {
+            // An unreadable row would fail all later calls that use it.
+            Object unused =
+                    new BindingScope(BindingScope.Use.RESULT).readPart(binding, BindingScope.parse(bytes, 0), path);
+            changedBytes += row.size();
+            changes.add(row);
+        }
+    }
+
+    private final class Attached implements TableRows.Source {
+        final Binding.OfTable binding;
+        final Table<?, ?> table;
+        final RowMap stored;
+
+        /** The JSON of the rows that have unknown fields. */
+        final Map<String, JsonNode> extended = new HashMap<>();
+
+        Attached(Binding.OfTable binding, @Nullable JsonNode signature) {
+            this.binding = binding;
+            this.table = (Table<?, ?>) requireNonNull(binding.in(state));
+            this.stored = call.data.table(nameOf(binding));
+            if (signature != null
+                    && !stored.rows().isEmpty()
+                    && !signature.asText().equals(binding.keys.signature())) {
+                throw new UnstorableException("The data has " + binding.name + " as a " + signature.asText()
+                        + ", but this release as a " + binding.keys.signature() + ". Use a new name for other keys");
+            }
+            table.rows.attach(stored, this, signature == null && stored.rows().isEmpty());
+        }
+
+        @Override
+        public Object keyOf(String key) {
+            return binding.keys.decode(key);
+        }
+
+        @Override
+        public Object rowOf(String key, byte[] bytes) {
+            JsonNode json = BindingScope.parse(bytes, 0);
+            BindingScope reader = writes ? scope : new BindingScope(BindingScope.Use.RESULT);
+            int before = reader.objectsWithUnknownFields();
+            Object row = requireNonNull(reader.readPart(binding.rows, json, binding.field.getName() + "[]"));
+            if (reader.objectsWithUnknownFields() > before) {
+                extended.put(key, json);
+            }
+            return row;
+        }
+
+        @Override
+        public void charge(long bytes) {
+            WorkingCopy.this.charge(bytes);
+        }
+
+        @Override
+        public boolean retainsRows() {
+            return writes;
+        }
+    }
+}

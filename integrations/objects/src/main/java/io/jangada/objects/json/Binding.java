@@ -1,0 +1,263 @@
+package io.jangada.objects.json;
+
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored form of one declared type in the transactional mode. The JSON extends that of {@link ValueShape}, so the
+ * events and the clients of the other mode fit. Only declared types decide which classes are created. Thread-safe.
+ */
+public abstract class Binding {
+    final Class<?> type;
+
+    Binding(Class<?> type) {
+        this.type = type;
+    }
+
+    /** @param previous the stored value at the same position, or null */
+    abstract void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException;
+
+    abstract Object read(JsonNode json, BindingScope in) throws IOException;
+
+    /** Returns the value of a field that the JSON lacks. */
+    @Nullable
+    Object empty() {
+        return null;
+    }
+
+    final void require(boolean fits) {
+        if (!fits) {
+            throw new UnstorableException("the stored value does not fit the type " + type.getSimpleName()
+                    + ". Use the release that wrote it, and give a field with another type a new name");
+        }
+    }
+
+    static UnstorableException unknown(String name) {
+        return new UnstorableException("this release does not know " + name.substring(0, Math.min(name.length(), 200))
+                + ". Register it on the builder or add it to its class, and upgrade all members");
+    }
+
+    /** An immutable value of Java. A number is read as any type of number that holds it exactly. */
+    static final class OfScalar extends Binding {
+        private final ScalarShape shape;
+
+        OfScalar(ScalarShape shape) {
+            super(shape.type);
+            this.shape = shape;
+        }
+
+        @Override
+        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+            if (!shape.boxed.isInstance(value)) {
+                throw new UnstorableException("it holds a " + value.getClass().getName() + ". Store a " + shape.name);
+            } else if (value instanceof Long || value instanceof Integer) {
+                out.json().writeNumber(((Number) value).longValue());
+            } else if (value instanceof Boolean flag) {
+                out.json().writeBoolean(flag);
+            } else if (value instanceof Double || value instanceof Float) {
+                out.json().writeString(Double.toHexString(((Number) value).doubleValue()));
+            } else {
+                out.json().writeString(value.toString());
+            }
+        }
+
+        @Override
+        Object read(JsonNode json, BindingScope in) {
+            require(shape.boxed == Boolean.class ? json.isBoolean() : json.isValueNode());
+            String text = json.asText();
+            if (!Number.class.isAssignableFrom(shape.boxed)) {
+                require(shape.boxed != Character.class || text.length() == 1);
+                return shape.parse(text);
+            }
+            boolean binary = text.contains("0x") || text.endsWith("NaN") || text.endsWith("Infinity");
+            if (shape.boxed != Double.class && shape.boxed != Float.class) {
+                return shape.parse(binary ? new BigDecimal(Double.parseDouble(text)).toPlainString() : text);
+            }
+            Number value = (Number) shape.parse(text);
+            require(
+                    binary
+                            ? Double.compare(value.doubleValue(), Double.parseDouble(text)) == 0
+                            : new BigDecimal(value.doubleValue()).compareTo(new BigDecimal(text)) == 0);
+            return value;
+        }
+
+        @Override
+        @Nullable
+        Object empty() {
+            return shape.empty();
+        }
+    }
+
+    /** An enum, stored by the names of its values. */
+    static final class OfEnum extends Binding {
+        final Map<Object, String> names = new HashMap<>();
+        private final Map<String, Object> values = new HashMap<>();
+
+        OfEnum(Class<?> type, Bindings bindings) {
+            super(type);
+            for (Object value : type.getEnumConstants()) {
+                try {
+                    String name = bindings.nameOf(type.getDeclaredField(((Enum<?>) value).name()));
+                    Object other = values.put(name, value);
+                    if (other != null) {
+                        throw SchemaWalk.sameName(other, value);
+                    }
+                    names.put(value, name);
+                } catch (NoSuchFieldException e) {
+                    throw new UnstorableException("its value " + value + " has no field. Do not obfuscate it", e);
+                }
+            }
+        }
+
+        @Override
+        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+            out.json().writeString(requireNonNull(names.get(value)));
+        }
+
+        @Override
+        Object read(JsonNode json, BindingScope in) {
+            return valueOf(json.asText());
+        }
+
+        Object valueOf(String name) {
+            Object value = values.get(name);
+            if (value == null) {
+                throw unknown(type.getSimpleName() + "." + name);
+            }
+            return value;
+        }
+    }
+
+    /** An array. Bytes are stored in Base64. */
+    static final class OfArray extends Binding {
+        private final Binding element;
+
+        OfArray(Class<?> type, Binding element) {
+            super(type);
+            this.element = element;
+        }
+
+        @Override
+        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+            if (Array.getLength(value) > 0) {
+                out.claim(value);
+            }
+            if (value instanceof byte[] bytes) {
+                out.json().writeBinary(bytes);
+                return;
+            }
+            out.json().writeStartArray();
+            for (int i = 0; i < Array.getLength(value); i++) {
+                out.writePart(element, Array.get(value, i), null, "[]");
+            }
+            out.json().writeEndArray();
+        }
+
+        @Override
+        Object read(JsonNode json, BindingScope in) throws IOException {
+            require(type == byte[].class ? json.isTextual() : json.isArray());
+            if (type == byte[].class) {
+                return json.binaryValue();
+            }
+            Object array = Array.newInstance(type.getComponentType(), json.size());
+            for (int i = 0; i < json.size(); i++) {
+                Array.set(array, i, in.readPart(element, json.get(i), "[]"));
+            }
+            return array;
+        }
+    }
+
+    /** One of a fixed set of classes, stored as {@code ["Name", value]}: a sealed type, or registered classes. */
+    public static final class OfChoice extends Binding {
+        private final Map<Class<?>, String> names = new HashMap<>();
+        private final Map<String, Binding> options = new HashMap<>();
+        private final String kind;
+
+        OfChoice(String kind, Class<?> type) {
+            super(type);
+            this.kind = kind;
+        }
+
+        void add(String name, Binding option) {
+            Binding other = options.put(name, option);
+            if (other != null && other.type != option.type) {
+                throw SchemaWalk.sameName(other.type, option.type);
+            }
+            names.put(option.type, name);
+        }
+
+        /** Returns the classes that have instances. */
+        public Iterable<Class<?>> classes() {
+            return names.keySet();
+        }
+
+        @Override
+        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+            String name = names.get(Shapes.classOf(value));
+            if (name == null) {
+                throw new UnstorableException(
+                        value.getClass().getName() + " is no registered " + kind + ". Register it on the builder");
+            }
+            out.json().writeStartArray();
+            out.json().writeString(name);
+            out.writePart(
+                    requireNonNull(options.get(name)), value, previous == null ? null : previous.get(1), step(name));
+            out.json().writeEndArray();
+        }
+
+        @Override
+        Object read(JsonNode json, BindingScope in) {
+            require(json.isArray() && json.size() == 2 && !json.get(1).isNull());
+            String name = json.get(0).asText();
+            Binding option = options.get(name);
+            if (option == null) {
+                throw unknown("the " + kind + " " + name);
+            }
+            return requireNonNull(in.readPart(option, json.get(1), step(name)));
+        }
+
+        private String step(String option) {
+            return type == Object.class ? option : "(" + option + ")";
+        }
+    }
+
+    /** A table of the state. Its rows are stored separately, so the field has only the signature of the keys. */
+    public static final class OfTable extends Binding {
+        public final String name;
+        public final Field field;
+        public final TableKey keys;
+        public final Binding rows;
+
+        OfTable(String name, Field field, TableKey keys, Binding rows) {
+            super(field.getType());
+            this.name = name;
+            this.field = field;
+            this.keys = keys;
+            this.rows = rows;
+        }
+
+        /** Returns the table in a state. */
+        public @Nullable Object in(Object state) {
+            return FieldsBinding.get(field, state);
+        }
+
+        @Override
+        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+            out.json().writeString(keys.signature());
+        }
+
+        @Override
+        Object read(JsonNode json, BindingScope in) {
+            require(json.isTextual() && json.asText().startsWith(TableKey.SIGNATURE_START));
+            return json;
+        }
+    }
+}

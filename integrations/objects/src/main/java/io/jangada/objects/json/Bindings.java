@@ -1,0 +1,285 @@
+package io.jangada.objects.json;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the bindings of declared types. It continues after a problem, to report all at once. Not thread-safe. */
+public final class Bindings {
+    private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+    private static final List<Class<?>> CONTAINERS =
+            List.of(Map.class, Collection.class, Optional.class, Map.Entry.class);
+
+    /** Replaces the binding of a type that has a problem. */
+    private static final Binding REFUSED = new Binding.OfChoice("value", Object.class);
+
+    /** The binding of a state, and those of its tables. */
+    public record OfState(Binding root, List<Binding.OfTable> tables) {}
+
+    private final Function<AnnotatedElement, @Nullable String> storedNames;
+    private final Class<?> tableClass;
+    private final Set<String> discarded;
+    private final Set<String> problems = new LinkedHashSet<>();
+
+    /** Includes unfinished bindings, so that a type can contain itself. */
+    private final Map<String, Binding> known = new HashMap<>();
+
+    /**
+     * @param storedNames returns the name that replaces the one of a class or field, or null
+     * @param discarded the fields, such as {@code Order.note}, whose stored values are dropped
+     */
+    public Bindings(
+            Function<AnnotatedElement, @Nullable String> storedNames, Class<?> tableClass, Set<String> discarded) {
+        this.storedNames = storedNames;
+        this.tableClass = tableClass;
+        this.discarded = discarded;
+    }
+
+    /** Records a problem with its remedy. */
+    public void report(String problem) {
+        problems.add(problem);
+    }
+
+    public boolean hasNoProblems() {
+        return problems.isEmpty();
+    }
+
+    /** Throws an exception that lists all problems, if there are any. */
+    public void requireNoProblems() {
+        if (!problems.isEmpty()) {
+            throw new UnstorableException("Cannot store these classes:\n- " + String.join("\n- ", problems));
+        }
+    }
+
+    /** Returns the stored form of the keys of this class. */
+    public TableKey keyOf(Class<?> type) {
+        return TableKey.of(type, this, 0);
+    }
+
+    /** Returns the bindings of the objects that this function creates. */
+    public OfState ofState(Supplier<?> initial) {
+        Object sample = initial.get();
+        JavaType type = TYPES.constructType(sample.getClass());
+        List<Binding.OfTable> tables = new ArrayList<>();
+        Binding root = at(type.getRawClass().getSimpleName(), () -> {
+            FieldsBinding fields = newFields(type, initial);
+            addFields(fields, type, (field, declared, path) -> {
+                if (!tableClass.isInstance(FieldsBinding.get(field, sample))) {
+                    refuseGrowing(declared, path);
+                    return declared(declared, path);
+                }
+                Binding rows = at(path, () -> declared(argument(declared, Map.class, 1), path));
+                TableKey keys = keyOf(argument(declared, Map.class, 0).getRawClass());
+                tables.add(new Binding.OfTable(nameOf(field), field, keys, rows));
+                return tables.get(tables.size() - 1);
+            });
+            return fields;
+        });
+        return new OfState(root, List.copyOf(tables));
+    }
+
+    private void refuseGrowing(JavaType type, String path) {
+        boolean isMap = type.isTypeOrSubTypeOf(Map.class);
+        boolean isSet = type.isTypeOrSubTypeOf(Set.class);
+        if ((isMap || type.isTypeOrSubTypeOf(Collection.class))
+                && !((isMap || isSet)
+                        && argument(type, isMap ? Map.class : Set.class, 0).isEnumType())) {
+            report(path + ": each command would copy this whole collection. Initialize the field with new Table<>()"
+                    + (isMap ? "" : ", as a map whose keys are the elements or give their order"));
+        }
+    }
+
+    /** Returns a choice of these classes and of their permitted subtypes. */
+    public Binding.OfChoice choice(String kind, Collection<Class<?>> classes) {
+        Binding.OfChoice choice = new Binding.OfChoice(kind, Object.class);
+        classes.forEach(each -> addOptions(choice, TYPES.constructType(each)));
+        return choice;
+    }
+
+    /** Returns the binding of the last type argument with which a class implements an interface. */
+    public Binding ofResult(Class<?> request, Class<?> contract) {
+        String path = "the result of " + request.getSimpleName();
+        return at(path, () -> declared(argument(TYPES.constructType(request), contract, 1), path));
+    }
+
+    private interface Derivation {
+        Binding get() throws ReflectiveOperationException;
+    }
+
+    private interface FieldRule {
+        Binding of(Field field, JavaType declared, String path);
+    }
+
+    private Binding at(String path, Derivation derivation) {
+        try {
+            return derivation.get();
+        } catch (UnstorableException | ReflectiveOperationException e) {
+            report(path + ": " + e.getMessage());
+            return REFUSED;
+        }
+    }
+
+    private static JavaType argument(JavaType type, Class<?> contract, int position) {
+        JavaType parent = type.findSuperType(contract);
+        return parent == null ? TypeFactory.unknownType() : resolved(parent.containedTypeOrUnknown(position));
+    }
+
+    private static JavaType resolved(JavaType type) {
+        return type instanceof ResolvedRecursiveType self ? self.getSelfReferencedType() : type;
+    }
+
+    String nameOf(Field field) {
+        return Objects.requireNonNullElse(storedNames.apply(field), field.getName());
+    }
+
+    private String nameOf(Class<?> type) {
+        return Objects.requireNonNullElse(storedNames.apply(type), type.getSimpleName());
+    }
+
+    private static String idOf(JavaType type) {
+        return type.getRawClass().getName()
+                + resolved(type).getBindings().getTypeParameters().stream()
+                        .map(Bindings::idOf)
+                        .toList();
+    }
+
+    /** Returns the binding of a field or element, which can also hold the subtypes of a sealed type. */
+    private Binding declared(JavaType reference, String path) {
+        JavaType type = resolved(reference);
+        Class<?> raw = type.getRawClass();
+        if (!raw.isSealed() || raw.isEnum() || raw.getName().startsWith("java.")) {
+            return exact(type, path);
+        }
+        Binding.OfChoice choice = new Binding.OfChoice("subtype of " + raw.getSimpleName(), raw);
+        Binding earlier = known.putIfAbsent("sealed " + idOf(type), choice);
+        if (earlier == null) {
+            addOptions(choice, type);
+        }
+        return earlier == null ? choice : earlier;
+    }
+
+    private void addOptions(Binding.OfChoice choice, JavaType type) {
+        Class<?> raw = type.getRawClass();
+        boolean hasSubtypes = raw.isSealed() && !raw.isEnum();
+        for (Class<?> subtype : hasSubtypes ? raw.getPermittedSubclasses() : new Class<?>[0]) {
+            boolean generic = subtype.getTypeParameters().length > 0;
+            addOptions(choice, generic ? TYPES.constructSpecializedType(type, subtype) : TYPES.constructType(subtype));
+        }
+        if (!hasSubtypes || !type.isAbstract()) {
+            Binding unused = at(raw.getSimpleName(), () -> {
+                choice.add(nameOf(raw), exact(type, raw.getSimpleName()));
+                return choice;
+            });
+        }
+    }
+
+    private Binding exact(JavaType type, String path) {
+        Class<?> raw = type.getRawClass();
+        ScalarShape scalar = ScalarShape.of(raw);
+        Class<?> container = CONTAINERS.stream()
+                .filter(each -> each.isAssignableFrom(raw))
+                .findFirst()
+                .orElse(null);
+        if (scalar != null) {
+            return new Binding.OfScalar(scalar);
+        } else if (raw.isEnum()) {
+            return new Binding.OfEnum(raw, this);
+        } else if (raw.isArray()) {
+            return new Binding.OfArray(raw, declared(type.getContentType(), path));
+        } else if (raw == tableClass) {
+            throw new UnstorableException(
+                    "a Table must be a field of the state itself, with an initializer. Elsewhere, use another Map");
+        } else if (container != null) {
+            return new ContainerBinding(
+                    raw,
+                    IntStream.range(0, container.getTypeParameters().length)
+                            .mapToObj(i -> at(path, () -> declared(argument(type, container, i), path)))
+                            .toList());
+        }
+        Binding earlier = known.get(idOf(type));
+        return earlier != null
+                ? earlier
+                : at(path, () -> {
+                    FieldsBinding fields = newFields(type, null);
+                    known.put(idOf(type), fields);
+                    addFields(fields, type, (field, declared, inner) -> declared(declared, inner));
+                    return fields;
+                });
+    }
+
+    private FieldsBinding newFields(JavaType type, @Nullable Supplier<?> initial) throws ReflectiveOperationException {
+        Class<?> raw = type.getRawClass();
+        requireOwnClass(raw);
+        if (type.isAbstract()) {
+            throw new UnstorableException(raw.getName() + " has unknown subtypes. Declare it sealed");
+        }
+        return new FieldsBinding(nameOf(raw), raw, new ObjectFactory(raw, initial), discarded);
+    }
+
+    private static void requireOwnClass(Class<?> type) {
+        if (type.getName().startsWith("java.")) {
+            String remedy =
+                    switch (type.getPackageName()) {
+                        case "java.util.concurrent.atomic" -> "Use a plain field, because each command is atomic";
+                        case "java.util.regex" -> "Store its text as a String";
+                        case "java.util.function" -> "Use a sealed type with records, or onChange for a listener";
+                        default -> "Use a String, a number, an enum, java.time, a record or a sealed type";
+                    };
+            throw new UnstorableException(type.getName() + " cannot be stored. " + remedy);
+        } else if (type.isHidden()
+                || type.isAnonymousClass()
+                || (type.isMemberClass() && !Modifier.isStatic(type.getModifiers()))) {
+            throw new UnstorableException(
+                    type.getName() + " is a lambda or an inner class. Use a record or a static class");
+        }
+    }
+
+    private void addFields(FieldsBinding binding, JavaType type, FieldRule rule) throws NoSuchFieldException {
+        Class<?> raw = type.getRawClass();
+        if (raw.isRecord()) {
+            for (RecordComponent component : raw.getRecordComponents()) {
+                addField(binding, type, raw.getDeclaredField(component.getName()), rule);
+            }
+            return;
+        }
+        for (JavaType owner = type; !owner.isJavaLangObject(); owner = owner.getSuperClass()) {
+            requireOwnClass(owner.getRawClass());
+            for (Field field : owner.getRawClass().getDeclaredFields()) {
+                if (!Modifier.isStatic(field.getModifiers())) {
+                    addField(binding, owner, field, rule);
+                }
+            }
+        }
+    }
+
+    private void addField(FieldsBinding binding, JavaType owner, Field field, FieldRule rule) {
+        String path = owner.getRawClass().getSimpleName() + "." + field.getName();
+        Binding unused = at(path, () -> {
+            if (Modifier.isTransient(field.getModifiers()) || field.isSynthetic()) {
+                throw new UnstorableException("a transient or captured field would be lost after each command. Use an"
+                        + " ordinary field, or keep it outside the state and update it with onChange");
+            }
+            JavaType declared = resolved(TYPES.resolveMemberType(field.getGenericType(), owner.getBindings()));
+            binding.add(
+                    nameOf(field), field, rule.of(ObjectFactory.opened(field, owner.getRawClass()), declared, path));
+            return binding;
+        });
+    }
+}

@@ -1,0 +1,188 @@
+package io.jangada.objects.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A collection, map or {@code Optional}, stored as {@code ["KIND", items...]} in the order of its iteration. Hash
+ * tables and views are restored as ordinary collections with that order.
+ */
+final class ContainerBinding extends Binding {
+    /** An unmodifiable set or map of any size. */
+    private static final String FROZEN = "FROZEN_";
+
+    private static final Pattern IMMUTABLE = Pattern.compile("Immutable|Unmodifiable|Empty|Singleton");
+    private static final Pattern ORDINARY = Pattern.compile("(java|kotlin)\\.(?!.*(Identity|Weak|Priority|Delay)).*");
+    private static final Set<String> KINDS =
+            Stream.of(ContainerKind.values()).map(Enum::name).collect(Collectors.toSet());
+
+    private record Traits(boolean immutable, boolean ordinary) {}
+
+    private static final ClassValue<Traits> TRAITS = new ClassValue<>() {
+        @Override
+        protected Traits computeValue(Class<?> type) {
+            boolean ordinary = ORDINARY.matcher(type.getName()).matches();
+            boolean immutable = (ordinary || type.getName().startsWith("com.google.common."))
+                    && IMMUTABLE.matcher(type.getName()).find();
+            return new Traits(immutable, ordinary || immutable);
+        }
+    };
+
+    /** The binding of the elements, or those of the keys and values. */
+    private final List<Binding> parts;
+
+    private final ContainerKind usual;
+
+    ContainerBinding(Class<?> type, List<Binding> parts) {
+        super(type);
+        this.parts = parts;
+        this.usual = Stream.of(ContainerKind.values())
+                .filter(this::fits)
+                .findFirst()
+                .orElseThrow(() -> new UnstorableException(
+                        type.getName() + " cannot be restored. Declare it as a List, Set, Map or Deque"));
+    }
+
+    private boolean fits(ContainerKind kind) {
+        return type.isAssignableFrom(kind.type);
+    }
+
+    static boolean isEmpty(JsonNode json) {
+        return json.isArray()
+                && json.size() == 1
+                && KINDS.contains(json.get(0).asText().replace(FROZEN, ""));
+    }
+
+    /** Returns whether this is a collection or map that owns its items, and can be emptied and filled. */
+    static boolean isRefillable(@Nullable Object value) {
+        if (!(value instanceof Collection || value instanceof Map)) {
+            return false;
+        }
+        Class<?> type = value.getClass();
+        boolean isView = type.getName().startsWith("java.") && type.getEnclosingClass() != null;
+        return !isView && !TRAITS.get(type).immutable;
+    }
+
+    @Override
+    void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+        write(value, false, out);
+    }
+
+    /** @param refilled whether an initializer creates this collection for each copy, with its comparator */
+    void write(Object value, boolean refilled, BindingScope out) throws IOException {
+        ContainerKind kind = ContainerKind.of(value);
+        Traits traits = TRAITS.get(value.getClass());
+        boolean isEnumKind = kind == ContainerKind.ENUM_SET || kind == ContainerKind.ENUM_MAP;
+        if (kind == null ? !traits.immutable : kind.isMutable()) {
+            out.claim(value);
+        }
+        String prefix = "";
+        if (kind == null || (isEnumKind && !parts.get(0).type.isEnum())) {
+            kind = similarKind(value, traits, refilled || out.use == BindingScope.Use.RESULT);
+            boolean freezes = kind == ContainerKind.SET || kind == ContainerKind.MAP;
+            prefix = freezes && traits.immutable && out.use != BindingScope.Use.RESULT ? FROZEN : "";
+        }
+        out.json().writeStartArray();
+        out.json().writeString(prefix + kind.name());
+        int position = 0;
+        for (Object item : ContainerKind.itemsOf(value)) {
+            out.writePart(parts.get(position++ % parts.size()), item, null, "[]");
+        }
+        out.json().writeEndArray();
+    }
+
+    private ContainerKind similarKind(Object value, Traits traits, boolean acceptsAny) {
+        ContainerKind tree = ContainerKind.treeFor(value);
+        boolean hasAccessOrder = value.getClass() == ContainerKind.MAP.type;
+        boolean compares = tree == null && ContainerKind.hasComparator(value);
+        if (!acceptsAny && (compares || hasAccessOrder || !traits.ordinary)) {
+            throw new UnstorableException("this " + value.getClass().getName() + " has an order or behaviour"
+                    + " that is not"
+                    + " stored. Create it in the initializer of a final field, in a class with a constructor without"
+                    + " parameters. Or copy it into a collection of java.util without a comparator");
+        }
+        ContainerKind similar = usual;
+        if (tree != null) {
+            similar = tree;
+        } else if (value instanceof Set) {
+            similar = ContainerKind.SET;
+        } else if (value instanceof Queue) {
+            similar = ContainerKind.LINKED_LIST;
+        } else if (value instanceof Collection && traits.immutable) {
+            similar = ContainerKind.STREAM_LIST;
+        }
+        return fits(similar) ? similar : usual;
+    }
+
+    @Override
+    Object read(JsonNode json, BindingScope in) {
+        List<?> items = readItems(json, in);
+        String tag = json.get(0).asText();
+        ContainerKind kind = kindOf(json);
+        Object value = (fits(kind) ? kind : usual).create(items, parts.get(0).type);
+        requireAll(value, items);
+        if (tag.startsWith(FROZEN) && (type == Map.class || type == Set.class || type == Collection.class)) {
+            return value instanceof Map<?, ?> map
+                    ? Collections.unmodifiableMap(map)
+                    : Collections.unmodifiableSet(new LinkedHashSet<>((Collection<?>) value));
+        }
+        return value;
+    }
+
+    /** Replaces the content of a collection that an initializer has created. */
+    void refill(Object container, JsonNode json, BindingScope in) {
+        List<?> items = readItems(json, in);
+        if (container instanceof Map<?, ?> map) {
+            map.clear();
+            for (int i = 0; i < items.size(); i += 2) {
+                ((Map<Object, Object>) map).put(items.get(i), items.get(i + 1));
+            }
+        } else {
+            ((Collection<?>) container).clear();
+            ((Collection<Object>) container).addAll(items);
+        }
+        requireAll(container, items);
+    }
+
+    private static ContainerKind kindOf(JsonNode json) {
+        return ContainerKind.valueOf(json.get(0).asText().replace(FROZEN, ""));
+    }
+
+    private List<?> readItems(JsonNode json, BindingScope in) {
+        require(json.isArray() && !json.isEmpty() && (json.size() - 1) % parts.size() == 0);
+        require(Map.class.isAssignableFrom(kindOf(json).type) == Map.class.isAssignableFrom(type));
+        List<@Nullable Object> items = new ArrayList<>(json.size());
+        for (int i = 1; i < json.size(); i++) {
+            items.add(in.readPart(parts.get((i - 1) % parts.size()), json.get(i), "[]"));
+        }
+        return items;
+    }
+
+    private static void requireAll(Object container, List<?> items) {
+        int size = container instanceof Map<?, ?> map
+                ? 2 * map.size()
+                : ContainerKind.itemsOf(container).size();
+        if (size != items.size()) {
+            throw new UnstorableException("its collection does not keep all stored items, for example because keys have"
+                    + " become equal. Use immutable keys, and keep their equals and compareTo");
+        }
+    }
+
+    @Override
+    @Nullable
+    Object empty() {
+        return usual == ContainerKind.ENTRY ? null : usual.create(List.of(), parts.get(0).type);
+    }
+}

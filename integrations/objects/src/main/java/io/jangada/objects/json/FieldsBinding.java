@@ -1,0 +1,213 @@
+package io.jangada.objects.json;
+
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record or class, stored as a JSON object with its fields in the order of their names.
+ *
+ * <p>Java 26 warns if reflection writes a final field. So a final collection is refilled, and another final field is
+ * written only if its value differs from the initial one.
+ */
+final class FieldsBinding extends Binding {
+    /** @param refilled the class of the collection that the initializer of this final field creates, or null */
+    private record Part(
+            String name,
+            String step,
+            int position,
+            Field field,
+            Binding binding,
+            @Nullable Class<?> refilled) {}
+
+    private final Map<String, Part> parts = new TreeMap<>();
+    private final String name;
+    private final ObjectFactory factory;
+    private final boolean isRecord;
+
+    /** The names such as {@code Order.note} whose stored values are dropped. */
+    private final Set<String> discarded;
+
+    private boolean mutable;
+
+    FieldsBinding(String name, Class<?> type, ObjectFactory factory, Set<String> discarded) {
+        super(type);
+        this.name = name;
+        this.factory = factory;
+        this.isRecord = type.isRecord();
+        this.discarded = discarded;
+    }
+
+    /** Adds a field. Those of a record come in the order of its constructor. */
+    void add(String stored, Field field, Binding binding) {
+        boolean isFinal = Modifier.isFinal(field.getModifiers());
+        Class<?> refilled = null;
+        if (isFinal && !isRecord && factory.initializes && binding instanceof ContainerBinding) {
+            Object initial = get(field, factory.initial());
+            // A collection that two instances share belongs to a static field.
+            if (initial != null && ContainerBinding.isRefillable(initial) && initial != get(field, factory.initial())) {
+                refilled = initial.getClass();
+            }
+        }
+        mutable |= !isFinal;
+        Part other = parts.put(stored, new Part(stored, "." + field.getName(), parts.size(), field, binding, refilled));
+        if (other != null) {
+            throw SchemaWalk.sameName(other.field, field);
+        }
+    }
+
+    static @Nullable Object get(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new UnstorableException("Java does not allow reading " + field + ". Open its package", e);
+        }
+    }
+
+    private static void set(Field field, Object owner, @Nullable Object value) {
+        try {
+            field.set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw new UnstorableException("Java does not allow writing " + field + ". Remove final", e);
+        }
+    }
+
+    UnstorableException unknownField(String field, String problem) {
+        return new UnstorableException(problem + name + "." + field + ", which this release does not know. Upgrade all"
+                + " members. If you have removed the field, pass its name to discardFields on the builder");
+    }
+
+    @Override
+    void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+        if (value.getClass() != type) {
+            throw new UnstorableException("it holds a " + value.getClass().getName() + ", which would be restored as a "
+                    + name + ". Declare " + type.getSimpleName() + " sealed, with its subclasses");
+        } else if (mutable) {
+            out.claim(value);
+        }
+        out.json().writeStartObject();
+        for (Part part : parts.values()) {
+            Object content = get(part.field, value);
+            out.json().writeFieldName(part.name);
+            if (content != null && content.getClass() == part.refilled) {
+                try {
+                    ((ContainerBinding) part.binding).write(content, true, out);
+                } catch (UnstorableException e) {
+                    throw e.in(part.step);
+                }
+            } else {
+                out.writePart(part.binding, content, previous == null ? null : previous.get(part.name), part.step);
+            }
+        }
+        out.writeUnknown(this, value, previous);
+        out.json().writeEndObject();
+    }
+
+    @Override
+    Object read(JsonNode json, BindingScope in) {
+        require(json.isObject());
+        Map<String, JsonNode> unknown = new LinkedHashMap<>();
+        for (Iterator<String> fields = json.fieldNames(); fields.hasNext(); ) {
+            String field = fields.next();
+            if (!parts.containsKey(field) && !discarded.contains(name + "." + field)) {
+                if (in.use == BindingScope.Use.COMMAND && !BindingScope.isEmpty(json.get(field))) {
+                    throw unknownField(field, "it has a value in ");
+                }
+                unknown.put(field, json.get(field));
+            }
+        }
+        Object value = isRecord ? newRecord(json, in) : newObject(json, in);
+        in.loaded(this, value, json, unknown);
+        return value;
+    }
+
+    private Object newObject(JsonNode json, BindingScope in) {
+        Object object = factory.initial();
+        List<Runnable> assignments = new ArrayList<>();
+        for (Part part : parts.values()) {
+            JsonNode stored = json.get(part.name);
+            if (stored == null && factory.initializes && in.use != BindingScope.Use.COMMAND) {
+                continue;
+            } else if (stored != null && !stored.isNull() && part.refilled != null) {
+                try {
+                    ((ContainerBinding) part.binding).refill(requireNonNull(get(part.field, object)), stored, in);
+                } catch (UnstorableException e) {
+                    throw e.in(part.step);
+                }
+            } else {
+                Object value = stored == null ? part.binding.empty() : in.readPart(part.binding, stored, part.step);
+                assignments.add(() -> assign(part, object, value));
+            }
+        }
+        // A view that an initializer has created shows its content only after the refills.
+        assignments.forEach(Runnable::run);
+        return object;
+    }
+
+    private static void assign(Part part, Object object, @Nullable Object value) {
+        if (part.binding instanceof OfTable) {
+            return;
+        } else if (Modifier.isFinal(part.field.getModifiers())) {
+            Object initial = get(part.field, object);
+            if (initial == value
+                    || (isValue(part.binding) && Objects.equals(initial, value))
+                    || shows(initial, value)) {
+                return;
+            }
+        }
+        set(part.field, object, value);
+    }
+
+    private static boolean isValue(Binding binding) {
+        return binding instanceof OfScalar || binding instanceof OfEnum;
+    }
+
+    /** Returns whether an initial view or immutable collection has the stored items. */
+    private static boolean shows(@Nullable Object initial, @Nullable Object stored) {
+        return (initial instanceof Collection || initial instanceof Map)
+                && stored != null
+                && !ContainerBinding.isRefillable(initial)
+                && !ContainerBinding.isRefillable(stored)
+                && initial.equals(stored);
+    }
+
+    private Object newRecord(JsonNode json, BindingScope in) {
+        Object initial = factory.initializes ? factory.initial() : null;
+        @Nullable Object[] components = new Object[parts.size()];
+        for (Part part : parts.values()) {
+            JsonNode stored = json.get(part.name);
+            if (initial != null && (stored == null || part.binding instanceof OfTable)) {
+                components[part.position] = get(part.field, initial);
+            } else {
+                components[part.position] =
+                        stored == null ? part.binding.empty() : in.readPart(part.binding, stored, part.step);
+            }
+        }
+        Object record = factory.create(components);
+        for (Part part : parts.values()) {
+            Object stored = components[part.position];
+            if (stored != null
+                    && isValue(part.binding)
+                    && json.has(part.name)
+                    && !stored.equals(get(part.field, record))) {
+                throw new UnstorableException(
+                                "the constructor changes the stored value. Compute it in a factory method")
+                        .in(part.step);
+            }
+        }
+        return record;
+    }
+}

@@ -1,0 +1,65 @@
+package io.jangada.objects.json;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the commands or the queries of the transactional mode, and their results, to JSON. Thread-safe. */
+public final class RequestBindings {
+    private final Binding.OfChoice requests;
+    private final Map<Class<?>, Binding> results = new ConcurrentHashMap<>();
+
+    /**
+     * Reports the problems of the classes to the bindings.
+     *
+     * @param contract the interface whose type arguments are the state and the result
+     * @param state null on a client
+     */
+    public RequestBindings(
+            Bindings bindings, Class<?> contract, Collection<Class<?>> classes, @Nullable Class<?> state) {
+        this.requests = bindings.choice(contract.getSimpleName(), List.copyOf(classes));
+        for (Class<?> each : requests.classes()) {
+            if (state != null
+                    && !(contract.isAssignableFrom(each)
+                            && Shapes.targetOf(each, contract).isAssignableFrom(state))) {
+                bindings.report(each.getSimpleName() + ": it is registered for another purpose or state. Implement "
+                        + contract.getSimpleName() + "<" + state.getSimpleName() + ", ...>");
+            } else {
+                results.put(each, bindings.ofResult(each, contract));
+            }
+        }
+    }
+
+    /** Returns the JSON of a request. */
+    public byte[] write(Object request) {
+        return new BindingScope(BindingScope.Use.COMMAND).write(requests, request, null, "", JsonOut.MAX_MESSAGE_BYTES);
+    }
+
+    /** Returns the request in the bytes from this offset. */
+    public Object read(byte[] bytes, int offset) {
+        Object request =
+                new BindingScope(BindingScope.Use.COMMAND).readPart(requests, BindingScope.parse(bytes, offset), "");
+        requests.require(request != null);
+        return requireNonNull(request);
+    }
+
+    /** Returns the JSON of the result of a request. */
+    public byte[] writeResult(Object request, @Nullable Object result) {
+        return new BindingScope(BindingScope.Use.RESULT)
+                .write(resultOf(request), result, null, "the result", JsonOut.MAX_MESSAGE_BYTES);
+    }
+
+    /** Returns the result in the bytes from this offset. */
+    public @Nullable Object readResult(Object request, byte[] bytes, int offset) {
+        return new BindingScope(BindingScope.Use.RESULT)
+                .readPart(resultOf(request), BindingScope.parse(bytes, offset), "the result");
+    }
+
+    private Binding resultOf(Object request) {
+        return requireNonNull(results.get(Shapes.classOf(request)));
+    }
+}

@@ -1,0 +1,132 @@
+package io.jangada.objects.outcome;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the changes of the data to a listener of this member, one call at a time. A slow listener gets several
+ * changes in one call, so it delays nothing and needs bounded memory. Thread-safe.
+ */
+public final class ChangeFeed implements OutcomeMachine.Observer {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
+
+    /** With more changed rows, the feed compares whole tables. */
+    private static final int MAX_KEYS = 100_000;
+
+    /** The difference between the version of the previous call and the current one. */
+    public static final class Difference {
+        public final TableSet current;
+        private final TableSet previous;
+        private final Map<String, SortedSet<String>> keys;
+        private final boolean comparesAll;
+
+        private Difference(
+                TableSet previous, TableSet current, Map<String, SortedSet<String>> keys, boolean comparesAll) {
+            this.previous = previous;
+            this.current = current;
+            this.keys = keys;
+            this.comparesAll = comparesAll;
+        }
+
+        /** Passes the keys of the removed, added and changed rows of a table to an action. */
+        public void forEachKey(String table, Consumer<String> action) {
+            Map<String, byte[]> before = previous.table(table).rows();
+            Map<String, byte[]> after = current.table(table).rows();
+            if (comparesAll) {
+                before.keySet().stream().filter(key -> !after.containsKey(key)).forEach(action);
+            }
+            Set<String> candidates = comparesAll ? after.keySet() : keys.getOrDefault(table, new TreeSet<>());
+            candidates.stream()
+                    .filter(key -> !Arrays.equals(before.get(key), after.get(key)))
+                    .forEach(action);
+        }
+    }
+
+    private final OutcomeMachine machine;
+    private final Consumer<Difference> listener;
+    private final Surroundings surroundings;
+    private TableSet reported = TableSet.EMPTY;
+
+    /** The version to which the keys lead. */
+    private TableSet latest = TableSet.EMPTY;
+
+    private Map<String, SortedSet<String>> keys = new HashMap<>();
+    private int keyCount;
+    private boolean comparesAll;
+    private boolean working;
+
+    public ChangeFeed(OutcomeMachine machine, Consumer<Difference> listener, Surroundings surroundings) {
+        this.machine = machine;
+        this.listener = listener;
+        this.surroundings = surroundings;
+    }
+
+    /** Reports the current data, and then each change. */
+    public synchronized void start() {
+        machine.observers.add(this);
+        restored();
+    }
+
+    @Override
+    public synchronized void applied(BatchOutcome outcome) {
+        if (outcome.changes().isEmpty()) {
+            return;
+        }
+        for (TableSet.Change change : outcome.changes()) {
+            if (!comparesAll
+                    && keys.computeIfAbsent(change.table(), any -> new TreeSet<>())
+                            .add(change.key())) {
+                comparesAll = ++keyCount > MAX_KEYS;
+            }
+        }
+        report();
+    }
+
+    @Override
+    public synchronized void restored() {
+        comparesAll = true;
+        report();
+    }
+
+    private void report() {
+        latest = machine.version().data();
+        if (!working) {
+            working = true;
+            surroundings.threads().execute(this::work);
+        }
+    }
+
+    private void work() {
+        while (true) {
+            Difference difference;
+            synchronized (this) {
+                if (!comparesAll && keyCount == 0) {
+                    working = false;
+                    return;
+                }
+                difference = new Difference(reported, latest, keys, comparesAll);
+                reported = latest;
+                keys = new HashMap<>();
+                keyCount = 0;
+                comparesAll = false;
+            }
+            call(() -> listener.accept(difference));
+        }
+    }
+
+    /** Runs a listener, and logs its exception. */
+    public static void call(Runnable listener) {
+        try {
+            listener.run();
+        } catch (Throwable e) {
+            LOG.warn("A listener for changes has failed. The call is not repeated", e);
+        }
+    }
+}

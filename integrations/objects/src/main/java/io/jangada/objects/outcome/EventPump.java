@@ -1,0 +1,135 @@
+package io.jangada.objects.outcome;
+
+import io.jangada.api.Leadership;
+import io.jangada.api.RaftNode;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the events to the listener while this node leads, and removes the delivered ones. Thread-safe. */
+public final class EventPump {
+    private static final Logger LOG = LoggerFactory.getLogger(EventPump.class);
+
+    /** Limit the work that the next leader repeats. */
+    private static final long BATCH_NANOS = 200_000_000;
+
+    private static final int BATCH_EVENTS = 4_096;
+    private static final long MIN_PAUSE_NANOS = 100_000_000;
+    private static final int MAX_DOUBLINGS = 5;
+
+    /** The code of the user. */
+    public interface Receiver {
+        /** Handles an event, or returns false if events have to wait. */
+        boolean receive(long id, byte[] event) throws Exception;
+    }
+
+    private final RaftNode<?> node;
+    private final OutcomeMachine machine;
+    private final Receiver receiver;
+    private final Surroundings surroundings;
+    private final AtomicBoolean busy = new AtomicBoolean();
+    private volatile @Nullable Leadership<?> leadership;
+    private volatile @Nullable Thread caller;
+    private volatile boolean stopped;
+    private volatile CompletableFuture<?> round = CompletableFuture.completedFuture(null);
+
+    /** Only the current round uses it. */
+    private int failures;
+
+    public EventPump(RaftNode<?> node, OutcomeMachine machine, Receiver receiver, Surroundings surroundings) {
+        this.node = node;
+        this.machine = machine;
+        this.receiver = receiver;
+        this.surroundings = surroundings;
+        machine.onChange(this::wake);
+    }
+
+    /** Delivers events during this term. */
+    public void lead(Leadership<?> term) {
+        leadership = term;
+        wake();
+    }
+
+    /** Starts no further call. The future ends when the delivered events are removed. */
+    public CompletableFuture<?> stop() {
+        stopped = true;
+        return round;
+    }
+
+    /** Returns whether the current thread runs the listener. */
+    public boolean isInListener() {
+        return Thread.currentThread().equals(caller);
+    }
+
+    private void wake() {
+        Leadership<?> term = leadership;
+        if (term != null
+                && isActive(term)
+                && machine.version().events().bytes() > 0
+                && busy.compareAndSet(false, true)) {
+            CompletableFuture<@Nullable Object> ended = new CompletableFuture<>();
+            round = ended;
+            // The read is linearizable, so that a deposed leader starts no further batch.
+            node.read(() -> machine.version().events())
+                    .thenComposeAsync(events -> deliver(events, term), surroundings.threads())
+                    .whenComplete((removed, failure) -> {
+                        ended.complete(null);
+                        long pauseNanos = removed != null && failures == 0
+                                ? 0
+                                : MIN_PAUSE_NANOS << Math.min(failures, MAX_DOUBLINGS);
+                        surroundings.clock().after(pauseNanos, () -> {
+                            busy.set(false);
+                            wake();
+                        });
+                    });
+        }
+    }
+
+    private boolean isActive(Leadership<?> term) {
+        return term.isActive() && !stopped;
+    }
+
+    private CompletableFuture<?> deliver(RowMap events, Leadership<?> term) {
+        long startNanos = surroundings.clock().nanoTime();
+        long delivered = 0;
+        int count = 0;
+        for (Map.Entry<String, byte[]> event : events.rows().entrySet()) {
+            long id = RowMap.numberOf(event.getKey());
+            if (!isActive(term)
+                    || ++count > BATCH_EVENTS
+                    || surroundings.clock().nanoTime() - startNanos > BATCH_NANOS
+                    || !machine.version().events.has(id)
+                    || !call(id, event.getValue())) {
+                break;
+            }
+            delivered = id;
+        }
+        return delivered == 0
+                ? CompletableFuture.completedFuture(null)
+                : term.propose(OutcomeMachine.numbered(OutcomeMachine.DELIVERED, delivered));
+    }
+
+    private boolean call(long id, byte[] event) {
+        caller = Thread.currentThread();
+        try {
+            boolean received = receiver.receive(id, event);
+            failures = 0;
+            return received;
+        } catch (Throwable e) {
+            if (Integer.bitCount(++failures) == 1 && !stopped) {
+                LOG.warn(
+                        "Event {} has failed {} times. Later events wait until it succeeds, or until you remove it with"
+                                + " Replicated.dropEvent",
+                        id,
+                        failures,
+                        e);
+            }
+            return false;
+        } finally {
+            caller = null;
+        }
+    }
+}

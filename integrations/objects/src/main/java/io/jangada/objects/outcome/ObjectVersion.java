@@ -1,0 +1,174 @@
+package io.jangada.objects.outcome;
+
+import io.jangada.api.StateSnapshot;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One immutable version of the replicated state. A query or a snapshot holds it without blocking anything. */
+public final class ObjectVersion implements StateSnapshot {
+    /** Numbers of requests and ids of events follow the time, so that a restored group does not repeat them. */
+    static final int NUMBERS_PER_MILLI = 1_000;
+
+    static final ObjectVersion EMPTY = initial(TableSet.EMPTY, Map.of(), 1);
+
+    private static final int MAGIC = 0x4A4F424A;
+    private static final long MAX_REPLY_BYTES = 32 << 20;
+    private static final long REPLY_LIFE_MILLIS = 600_000;
+
+    /** Numbered rows, and the highest number so far. */
+    record Series(RowMap map, long last) {
+        Series plus(long atLeast, byte[] value) {
+            long number = Math.max(last + 1, atLeast);
+            return new Series(map.with(RowMap.keyOf(number), value), number);
+        }
+
+        Series minus(long number) {
+            return new Series(map.with(RowMap.keyOf(number), null), last);
+        }
+
+        boolean has(long number) {
+            return map.rows().containsKey(RowMap.keyOf(number));
+        }
+
+        void writeTo(DataOutputStream out) throws IOException {
+            map.writeTo(out);
+            out.writeLong(last);
+        }
+
+        static Series readFrom(DataInputStream in) throws IOException {
+            return new Series(RowMap.readFrom(in), in.readLong());
+        }
+    }
+
+    final BatchOutcome.Head head;
+
+    /** The requests without an outcome. */
+    final Series requests;
+
+    /** The recent replies: one row for each outcome, under the number of its last request. */
+    private final RowMap replies;
+
+    final Series events;
+    private final TableSet data;
+
+    private ObjectVersion(BatchOutcome.Head head, Series requests, RowMap replies, Series events, TableSet data) {
+        this.head = head;
+        this.requests = requests;
+        this.replies = replies;
+        this.events = events;
+        this.data = data;
+    }
+
+    /**
+     * Returns the first state of a group that continues other data.
+     *
+     * @param events the JSON of the undelivered events, by their ids
+     * @param nextEventId the lowest id of a new event
+     */
+    public static ObjectVersion initial(TableSet data, Map<Long, byte[]> events, long nextEventId) {
+        RowMap open = RowMap.EMPTY;
+        long last = nextEventId - 1;
+        for (Map.Entry<Long, byte[]> event : events.entrySet()) {
+            open = open.with(RowMap.keyOf(event.getKey()), event.getValue());
+            last = Math.max(last, event.getKey());
+        }
+        return new ObjectVersion(
+                BatchOutcome.Head.FIRST, new Series(RowMap.EMPTY, 0), RowMap.EMPTY, new Series(open, last), data);
+    }
+
+    public TableSet data() {
+        return data;
+    }
+
+    /** Returns the undelivered events, under the {@linkplain RowMap#keyOf keys} of their ids. */
+    public RowMap events() {
+        return events.map;
+    }
+
+    /** Returns whether the group has accepted a command. */
+    public boolean isUsed() {
+        return requests.last > 0;
+    }
+
+    ObjectVersion withRequests(Series changed) {
+        return new ObjectVersion(head, changed, replies, events, data);
+    }
+
+    ObjectVersion withEvents(Series changed) {
+        return new ObjectVersion(head, requests, replies, changed, data);
+    }
+
+    ObjectVersion after(BatchOutcome outcome) {
+        long nowMillis = outcome.head().timeMillis();
+        Series open = requests;
+        long lastAnswered = 0;
+        for (long number : outcome.replies().keySet()) {
+            open = open.minus(number);
+            lastAnswered = number;
+        }
+        RowMap recent = lastAnswered == 0 ? replies : replies.with(RowMap.keyOf(lastAnswered), outcome.replyRow());
+        while (recent.rows().size() > 1) {
+            Map.Entry<String, byte[]> oldest = recent.rows().firstEntry();
+            long ageMillis = nowMillis - ByteBuffer.wrap(oldest.getValue()).getLong();
+            if (recent.bytes() <= MAX_REPLY_BYTES && ageMillis <= REPLY_LIFE_MILLIS) {
+                break;
+            }
+            recent = recent.with(oldest.getKey(), null);
+        }
+        Series emitted = events;
+        for (byte[] event : outcome.events()) {
+            emitted = emitted.plus(nowMillis * NUMBERS_PER_MILLI, event);
+        }
+        return new ObjectVersion(outcome.head(), open, recent, emitted, data.with(outcome.changes()));
+    }
+
+    /** Returns the reply to a request, or null if it is open or no longer stored. */
+    byte @Nullable [] replyTo(long number) {
+        Map.Entry<String, byte[]> row = replies.rows().ceilingEntry(RowMap.keyOf(number));
+        return row == null ? null : BatchOutcome.repliesOf(row.getValue()).get(number);
+    }
+
+    @Override
+    public void writeTo(OutputStream target) throws IOException {
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target));
+        out.writeInt(MAGIC);
+        out.writeByte(OutcomeMachine.FORMAT);
+        head.writeTo(out);
+        requests.writeTo(out);
+        replies.writeTo(out);
+        events.writeTo(out);
+        out.writeInt(data.tables().size());
+        for (Map.Entry<String, RowMap> table : data.tables().entrySet()) {
+            out.writeUTF(table.getKey());
+            table.getValue().writeTo(out);
+        }
+        out.flush();
+    }
+
+    static ObjectVersion readFrom(InputStream source) throws IOException {
+        DataInputStream in = new DataInputStream(source);
+        int format = in.readInt() == MAGIC ? in.readByte() : 0;
+        if (format != OutcomeMachine.FORMAT) {
+            throw new IOException(OutcomeMachine.otherFormat(format));
+        }
+        BatchOutcome.Head head = BatchOutcome.Head.readFrom(in);
+        Series requests = Series.readFrom(in);
+        RowMap replies = RowMap.readFrom(in);
+        Series events = Series.readFrom(in);
+        TableSet data = TableSet.EMPTY;
+        for (int left = in.readInt(); left > 0; left--) {
+            data = data.with(in.readUTF(), RowMap.readFrom(in));
+        }
+        return new ObjectVersion(head, requests, replies, events, data);
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,215 @@
+package io.jangada.objects.outcome;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionReply;
+import io.jangada.session.SessionStateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * The state machine of the transactional mode. It is a function of bytes, and runs no code of the user.
+ *
+ * <p>Requests arrive in sessions, and only get a number. The entries of the leader need no session, because a
+ * repetition has no effect.
+ */
+public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> {
+    /** The first byte of requests and of the leader's entries. The commands of sessions start with another one. */
+    public static final byte FORMAT = '2';
+
+    public static final byte COMMAND = 'C';
+
+    /** A command that a listener needs to empty the backlog. */
+    public static final byte LISTENER_COMMAND = 'L';
+
+    /** The request that removes one event. */
+    public static final byte DROP = 'D';
+
+    static final byte OUTCOME = 'O';
+
+    /** The entry that removes the events up to an id. */
+    static final byte DELIVERED = 'E';
+
+    /** The reply that has the number of a request. */
+    static final byte ACCEPTED = '#';
+
+    private static final long MAX_REQUEST_BYTES = 32 << 20;
+    private static final SessionReply<byte[]> APPLIED = new SessionReply.Done<>(new byte[] {1}, false);
+    private static final SessionReply<byte[]> IGNORED = new SessionReply.Done<>(new byte[] {0}, false);
+
+    /** Follows the state. All calls are on the thread of the state machine, and must be short. */
+    interface Observer {
+        default void applied(BatchOutcome outcome) {}
+
+        default void restored() {}
+
+        /** Called after each batch of entries, and after a restore. */
+        default void changed() {}
+    }
+
+    final List<Observer> observers = new CopyOnWriteArrayList<>();
+    private final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(new Requests(), ResultCodec.BYTES);
+    private volatile ObjectVersion version = ObjectVersion.EMPTY;
+
+    /** Returns the latest version. Thread-safe. */
+    public ObjectVersion version() {
+        return version;
+    }
+
+    /** Runs a short task after each batch of entries, and after a restore. Thread-safe. */
+    public void onChange(Runnable task) {
+        observers.add(new Observer() {
+            @Override
+            public void changed() {
+                task.run();
+            }
+        });
+    }
+
+    /** Returns a request or entry that has only a number. */
+    public static byte[] numbered(byte kind, long number) {
+        return ByteBuffer.allocate(2 + Long.BYTES)
+                .put(FORMAT)
+                .put(kind)
+                .putLong(number)
+                .array();
+    }
+
+    static long numberIn(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).getLong(2);
+    }
+
+    static int kindOf(byte[] bytes) {
+        return bytes.length >= 2 && bytes[0] == FORMAT ? bytes[1] : 0;
+    }
+
+    static boolean wasApplied(SessionReply<byte[]> reply) {
+        return reply instanceof SessionReply.Done<byte[]> done && done.result()[0] == 1;
+    }
+
+    static String otherFormat(int format) {
+        return format == '1'
+                ? "The data was written with Replicated.builder, so Replicated.transactional cannot use it."
+                        + " Start it with Replicated.builder, or migrate it to a new folder. Skip no entry"
+                : "The data is not from a replicated object in format 2. Use the program that wrote it. Skip no entry";
+    }
+
+    @Override
+    public void validateProposal(byte[] entry) throws Exception {
+        if (kindOf(entry) != OUTCOME && kindOf(entry) != DELIVERED) {
+            sessions.validateProposal(entry);
+        }
+    }
+
+    @Override
+    public boolean freesSpace(byte[] entry) {
+        return kindOf(entry) == DELIVERED || (kindOf(entry) != OUTCOME && sessions.freesSpace(entry));
+    }
+
+    @Override
+    public SessionReply<byte[]> apply(long index, long term, byte[] entry) {
+        return switch (kindOf(entry)) {
+            case 0 -> sessions.apply(index, term, entry);
+            case OUTCOME -> applyOutcome(entry);
+            case DELIVERED -> removeEventsUpTo(numberIn(entry));
+            default -> throw new IllegalStateException(otherFormat(0));
+        };
+    }
+
+    private SessionReply<byte[]> applyOutcome(byte[] entry) {
+        BatchOutcome outcome;
+        try {
+            outcome = BatchOutcome.decode(entry);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (!outcome.previous().equals(version.head.id())) {
+            return IGNORED;
+        }
+        version = version.after(outcome);
+        observers.forEach(observer -> observer.applied(outcome));
+        return APPLIED;
+    }
+
+    private SessionReply<byte[]> removeEventsUpTo(long id) {
+        ObjectVersion.Series events = version.events;
+        // An unknown id can be from before a restore.
+        while (events.has(id)) {
+            events = events.minus(RowMap.numberOf(events.map().rows().firstKey()));
+        }
+        version = version.withEvents(events);
+        return APPLIED;
+    }
+
+    @Override
+    public void batchApplied(long index) {
+        sessions.batchApplied(index);
+        observers.forEach(Observer::changed);
+    }
+
+    @Override
+    public Optional<StateSnapshot> snapshot() {
+        return sessions.snapshot();
+    }
+
+    @Override
+    public Optional<StateSnapshot> stateForDigest() {
+        return Optional.of(version);
+    }
+
+    @Override
+    public int digestFormat() {
+        return 2;
+    }
+
+    @Override
+    public void restore(long index, long term, InputStream snapshot) throws IOException {
+        sessions.restore(index, term, snapshot);
+        observers.forEach(Observer::restored);
+        observers.forEach(Observer::changed);
+    }
+
+    /** The part inside the sessions. */
+    private final class Requests implements StateMachine<byte[]> {
+        @Override
+        public boolean freesSpace(byte[] request) {
+            return kindOf(request) == DROP;
+        }
+
+        @Override
+        public byte[] apply(long index, long term, byte[] request) {
+            int kind = kindOf(request);
+            if (kind == DROP) {
+                boolean exists = version.events.has(numberIn(request));
+                version = version.withEvents(version.events.minus(numberIn(request)));
+                return CommandEffect.reply(CommandEffect.RESULT, Boolean.toString(exists));
+            } else if (kind != COMMAND && kind != LISTENER_COMMAND) {
+                throw new IllegalStateException(otherFormat(request.length > 0 ? request[0] : 0));
+            } else if (version.requests.map().bytes() >= MAX_REQUEST_BYTES) {
+                return CommandEffect.reply(
+                        CommandEffect.OVERLOADED,
+                        "32 MiB of commands wait for the leader, and this one had no effect. Send fewer at once");
+            }
+            long perMilli = ObjectVersion.NUMBERS_PER_MILLI;
+            version = version.withRequests(
+                    version.requests.plus(sessions.logTimeMillis() * perMilli + index % perMilli, request));
+            return numbered(ACCEPTED, version.requests.last());
+        }
+
+        @Override
+        public Optional<StateSnapshot> snapshot() {
+            return Optional.of(version);
+        }
+
+        @Override
+        public void restore(long index, long term, InputStream snapshot) throws IOException {
+            version = ObjectVersion.readFrom(snapshot);
+        }
+    }
+}

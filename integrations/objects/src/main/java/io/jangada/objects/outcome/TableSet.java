@@ -1,0 +1,65 @@
+package io.jangada.objects.outcome;
+
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * An immutable version of the data that commands read and change: the fields of the state, its tables and its timers.
+ *
+ * @param tables has no empty table
+ * @param bytes the size of all tables
+ */
+public record TableSet(TreePMap<String, RowMap> tables, long bytes) {
+    public static final TableSet EMPTY = new TableSet(TreePMap.empty(), 0);
+
+    /** Sets a row, or removes it if the value is null. */
+    public static final class Change {
+        private final String table;
+        private final String key;
+        private final byte @Nullable [] value;
+
+        public Change(String table, String key, byte @Nullable [] value) {
+            this.table = table;
+            this.key = key;
+            this.value = value;
+        }
+
+        public String table() {
+            return table;
+        }
+
+        public String key() {
+            return key;
+        }
+
+        public byte @Nullable [] value() {
+            return value;
+        }
+
+        /** Returns an upper limit for its bytes in an outcome. */
+        public long size() {
+            return 3L * (table.length() + key.length()) + 9 + (value == null ? 0 : value.length);
+        }
+    }
+
+    /** Returns a table, which is empty if it does not exist. */
+    public RowMap table(String name) {
+        return tables.getOrDefault(name, RowMap.EMPTY);
+    }
+
+    /** Returns a copy with these changes. */
+    public TableSet with(Collection<Change> changes) {
+        TableSet result = this;
+        for (Change change : changes) {
+            result = result.with(change.table, result.table(change.table).with(change.key, change.value));
+        }
+        return result;
+    }
+
+    TableSet with(String name, RowMap table) {
+        return new TableSet(
+                table.rows().isEmpty() ? tables.minus(name) : tables.plus(name, table),
+                bytes + table.bytes() - table(name).bytes());
+    }
+}

@@ -1,0 +1,51 @@
+package io.jangada.objects.outcome;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Stores scheduled commands in two tables: one by name, and an index by time. */
+public final class TimerRows {
+    static final String BY_NAME = "timers";
+    static final String BY_TIME = "due";
+    private static final int HEADER_BYTES = 2 * Long.BYTES;
+
+    private TimerRows() {}
+
+    /** Returns the changes that remove a timer. They are empty if it does not exist. */
+    public static List<TableSet.Change> cancel(TableSet data, String name) {
+        byte[] row = data.table(BY_NAME).rows().get(name);
+        return row == null
+                ? List.of()
+                : List.of(
+                        new TableSet.Change(BY_NAME, name, null),
+                        new TableSet.Change(
+                                BY_TIME, RowMap.keyOf(ByteBuffer.wrap(row).getLong()) + name, null));
+    }
+
+    /**
+     * Returns the changes that add or replace a timer.
+     *
+     * @param plannedMillis the original time, which is before {@code dueMillis} if the timer was postponed
+     */
+    public static List<TableSet.Change> schedule(
+            TableSet data, String name, long dueMillis, long plannedMillis, byte[] request) {
+        List<TableSet.Change> changes = new ArrayList<>(cancel(data, name));
+        ByteBuffer row = ByteBuffer.allocate(HEADER_BYTES + request.length);
+        changes.add(new TableSet.Change(
+                BY_NAME,
+                name,
+                row.putLong(dueMillis).putLong(plannedMillis).put(request).array()));
+        changes.add(new TableSet.Change(BY_TIME, RowMap.keyOf(dueMillis) + name, new byte[0]));
+        return changes;
+    }
+
+    static long plannedMillisOf(byte[] row) {
+        return ByteBuffer.wrap(row).getLong(Long.BYTES);
+    }
+
+    static byte[] requestOf(byte[] row) {
+        return Arrays.copyOfRange(row, HEADER_BYTES, row.length);
+    }
+}

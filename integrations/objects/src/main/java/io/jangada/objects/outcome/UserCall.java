@@ -1,0 +1,35 @@
+package io.jangada.objects.outcome;
+
+import org.jspecify.annotations.Nullable;
+
+/** One run of the user's code on a version of the data. Java cannot stop a thread, so a late run is abandoned. */
+public final class UserCall {
+    public final TableSet data;
+    final long startNanos;
+    private @Nullable Thread thread = Thread.currentThread();
+    private volatile boolean abandoned;
+
+    /** Starts a call in the current thread. */
+    public UserCall(TableSet data, long startNanos) {
+        this.data = data;
+        this.startNanos = startNanos;
+    }
+
+    /** Returns whether the result is no longer needed. */
+    public boolean isAbandoned() {
+        return abandoned;
+    }
+
+    synchronized void abandon() {
+        abandoned = true;
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+
+    /** Ends the call in its thread. An interrupt must not reach the next task of that thread. */
+    synchronized void end() {
+        thread = null;
+        boolean unused = Thread.interrupted();
+    }
+}
