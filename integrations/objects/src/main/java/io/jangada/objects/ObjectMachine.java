@@ -4,6 +4,7 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.objects.json.JsonOut;
 import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.ModeCheck;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionStateMachine;
 import java.io.DataInputStream;
@@ -29,6 +30,7 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
     private static final byte[] DONE = RequestCodec.ofText(ObjectReplies.RESULT, "null");
 
     final ObjectModel<S> model;
+    final ModeCheck mode = new ModeCheck();
     final EventBacklog events = new EventBacklog();
     final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(this, ResultCodec.BYTES);
 
@@ -258,7 +260,7 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
     @Override
     public void restore(long index, long term, InputStream snapshot) throws IOException {
         DataInputStream in = new DataInputStream(snapshot);
-        Set<String> schema = model.parseSchema(ObjectSnapshot.readSchema(in));
+        Set<String> schema = model.parseSchema(ObjectSnapshot.readSchema(in, mode));
         events.readFrom(in);
         commandChecks = CheckBudget.readFrom(in);
         state = schema.isEmpty() ? model.newState() : model.read(ObjectSnapshot.readBlock(in));

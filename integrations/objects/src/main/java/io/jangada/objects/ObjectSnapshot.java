@@ -1,7 +1,7 @@
 package io.jangada.objects;
 
 import io.jangada.api.StateSnapshot;
-import io.jangada.objects.outcome.OutcomeMachine;
+import io.jangada.objects.outcome.ModeCheck;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -60,15 +60,8 @@ final class ObjectSnapshot implements StateSnapshot {
     public void close() {}
 
     /** Reads the start of a snapshot, and returns its schema. */
-    static String readSchema(DataInputStream in) throws IOException {
-        int format = in.readInt() == MAGIC ? in.readByte() : 0;
-        if (format == OutcomeMachine.FORMAT) {
-            throw new IOException("The data was written with Replicated.transactional, so Replicated.builder cannot"
-                    + " use it. Start it with Replicated.transactional");
-        } else if (format != RequestCodec.FORMAT) {
-            throw new IOException(
-                    "The snapshot is not from a replicated object in format 1. Use the program that wrote it");
-        }
+    static String readSchema(DataInputStream in, ModeCheck mode) throws IOException {
+        mode.read(in, RequestCodec.FORMAT);
         return readText(in);
     }
 

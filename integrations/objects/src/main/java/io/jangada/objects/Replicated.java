@@ -9,6 +9,7 @@ import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.CommandRunner;
+import io.jangada.objects.outcome.ModeCheck;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.remote.RemoteServer;
@@ -412,11 +413,13 @@ public final class Replicated<S> implements AutoCloseable {
             }
         }
 
-        private RaftNode<SessionReply<byte[]>> startNode(StateMachine<SessionReply<byte[]>> machine)
+        private RaftNode<SessionReply<byte[]>> startNode(StateMachine<SessionReply<byte[]>> machine, ModeCheck mode)
                 throws IOException {
             Jangada<SessionReply<byte[]>> node = Jangada.builder(machine);
             nodeSettings.accept(node);
-            return node.start();
+            RaftNode<SessionReply<byte[]>> started = node.start();
+            mode.await(started);
+            return started;
         }
 
         private Replicated<S> startDeterministic() throws IOException {
@@ -427,7 +430,12 @@ public final class Replicated<S> implements AutoCloseable {
                 return thread;
             });
             ObjectMember<S> member = new ObjectMember<>(
-                    startNode(machine.sessions), machine, options, SessionClock.system(), listeners, listenerThread);
+                    startNode(machine.sessions, machine.mode),
+                    machine,
+                    options,
+                    SessionClock.system(),
+                    listeners,
+                    listenerThread);
             member.delivery.permitted = delivers;
             return new Replicated<>(member, listenerThread);
         }
@@ -437,7 +445,9 @@ public final class Replicated<S> implements AutoCloseable {
             OutcomeMachine machine = new OutcomeMachine();
             ExecutorService threads = Surroundings.newThreads();
             return new Replicated<>(
-                    new TransactionalMember<>(startNode(machine), machine, setup, Surroundings.on(threads)), threads);
+                    new TransactionalMember<>(
+                            startNode(machine, machine.mode), machine, setup, Surroundings.on(threads)),
+                    threads);
         }
 
         TransactionalMember.Setup<S> setup() {

@@ -181,7 +181,11 @@ final class FieldsBinding extends Binding {
                 && stored != null
                 && !ContainerBinding.isRefillable(initial)
                 && !ContainerBinding.isRefillable(stored)
-                && initial.equals(stored);
+                && (initial.equals(stored) || itemsOf(initial).equals(itemsOf(stored)));
+    }
+
+    private static List<?> itemsOf(Object container) {
+        return new ArrayList<>(ContainerKind.itemsOf(container));
     }
 
     private Object newRecord(JsonNode json, BindingScope in) {

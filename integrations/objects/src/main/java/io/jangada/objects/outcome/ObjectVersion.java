@@ -18,7 +18,6 @@ public final class ObjectVersion implements StateSnapshot {
 
     static final ObjectVersion EMPTY = initial(TableSet.EMPTY, Map.of(), 1);
 
-    private static final int MAGIC = 0x4A4F424A;
     private static final long MAX_REPLY_BYTES = 32 << 20;
     private static final long REPLY_LIFE_MILLIS = 600_000;
 
@@ -138,7 +137,7 @@ public final class ObjectVersion implements StateSnapshot {
     @Override
     public void writeTo(OutputStream target) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target));
-        out.writeInt(MAGIC);
+        out.writeInt(ModeCheck.MAGIC);
         out.writeByte(OutcomeMachine.FORMAT);
         head.writeTo(out);
         requests.writeTo(out);
@@ -152,12 +151,9 @@ public final class ObjectVersion implements StateSnapshot {
         out.flush();
     }
 
-    static ObjectVersion readFrom(InputStream source) throws IOException {
+    static ObjectVersion readFrom(InputStream source, ModeCheck mode) throws IOException {
         DataInputStream in = new DataInputStream(source);
-        int format = in.readInt() == MAGIC ? in.readByte() : 0;
-        if (format != OutcomeMachine.FORMAT) {
-            throw new IOException(OutcomeMachine.otherFormat(format));
-        }
+        mode.read(in, OutcomeMachine.FORMAT);
         BatchOutcome.Head head = BatchOutcome.Head.readFrom(in);
         Series requests = Series.readFrom(in);
         RowMap replies = RowMap.readFrom(in);

@@ -53,6 +53,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         default void changed() {}
     }
 
+    public final ModeCheck mode = new ModeCheck();
     final List<Observer> observers = new CopyOnWriteArrayList<>();
     private final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(new Requests(), ResultCodec.BYTES);
     private volatile ObjectVersion version = ObjectVersion.EMPTY;
@@ -93,11 +94,11 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         return reply instanceof SessionReply.Done<byte[]> done && done.result()[0] == 1;
     }
 
-    static String otherFormat(int format) {
-        return format == '1'
-                ? "The data was written with Replicated.builder, so Replicated.transactional cannot use it."
-                        + " Start it with Replicated.builder, or migrate it to a new folder. Skip no entry"
-                : "The data is not from a replicated object in format 2. Use the program that wrote it. Skip no entry";
+    private static IllegalStateException otherFormat(byte[] entry) {
+        return new IllegalStateException(
+                entry.length > 0 && entry[0] == '1'
+                        ? ModeCheck.otherFormat('1', FORMAT)
+                        : "The entry is not from a replicated object in format 2. Use the program that wrote it, and skip no entry");
     }
 
     @Override
@@ -118,7 +119,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
             case 0 -> sessions.apply(index, term, entry);
             case OUTCOME -> applyOutcome(entry);
             case DELIVERED -> removeEventsUpTo(numberIn(entry));
-            default -> throw new IllegalStateException(otherFormat(0));
+            default -> throw otherFormat(entry);
         };
     }
 
@@ -190,7 +191,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
                 version = version.withEvents(version.events.minus(numberIn(request)));
                 return CommandEffect.reply(CommandEffect.RESULT, Boolean.toString(exists));
             } else if (kind != COMMAND && kind != LISTENER_COMMAND) {
-                throw new IllegalStateException(otherFormat(request.length > 0 ? request[0] : 0));
+                throw otherFormat(request);
             } else if (version.requests.map().bytes() >= MAX_REQUEST_BYTES) {
                 return CommandEffect.reply(
                         CommandEffect.OVERLOADED,
@@ -209,7 +210,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
         @Override
         public void restore(long index, long term, InputStream snapshot) throws IOException {
-            version = ObjectVersion.readFrom(snapshot);
+            version = ObjectVersion.readFrom(snapshot, mode);
         }
     }
 }

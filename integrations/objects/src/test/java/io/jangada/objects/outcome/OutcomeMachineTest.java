@@ -1,0 +1,148 @@
+package io.jangada.objects.outcome;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.StateSnapshot;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionReply;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The state machine as a function of bytes, and the bytes of {@code docs/internals/formats/transactions.md}. */
+final class OutcomeMachineTest {
+    private static final BatchOutcome.Id FIRST = BatchOutcome.Head.FIRST.id();
+
+    private final OutcomeMachine machine = new OutcomeMachine();
+    private long index;
+
+    OutcomeMachineTest() {
+        apply(SessionCommand.open(1));
+    }
+
+    private SessionReply<byte[]> apply(byte[] entry) {
+        return machine.apply(++index, 1, entry);
+    }
+
+    private long request(long sequence, String text) {
+        SessionReply<byte[]> reply = apply(SessionCommand.of(1, sequence, 0, 1, text.getBytes(UTF_8)));
+        return OutcomeMachine.numberIn(((SessionReply.Done<byte[]>) reply).result());
+    }
+
+    private static byte[] outcome(BatchOutcome.Id previous, long sequence, long timeMillis, long number, String value) {
+        return new BatchOutcome(
+                        previous,
+                        new BatchOutcome.Head(new BatchOutcome.Id(1, sequence), timeMillis, ""),
+                        List.of(new TableSet.Change(".t", "k", value.getBytes(UTF_8))),
+                        List.of(value.getBytes(UTF_8)),
+                        Map.of(number, ("1R" + value).getBytes(UTF_8)))
+                .encode();
+    }
+
+    private static byte[] bytesOf(StateSnapshot snapshot) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        snapshot.writeTo(out);
+        return out.toByteArray();
+    }
+
+    private static byte[] hex(String... parts) {
+        return HexFormat.of().parseHex(String.join("", parts).replace(" ", ""));
+    }
+
+    @Test
+    void outcomeAndSnapshotHaveTheDocumentedBytes() throws IOException {
+        long number = request(1, "2C1");
+        request(2, "2C2");
+        String head = "0000000000000001 0000000000000001 0000000000000002 0000";
+        String replies = "00000001 00000000000003ea 00000003 315237";
+        byte[] entry = hex(
+                "324f 0000000000000000 0000000000000000",
+                head,
+                "00000001 00022e74 00016b 01 00000001 37",
+                "00000001 00000001 37",
+                replies);
+        assertThat(outcome(FIRST, 1, 2, number, "7")).isEqualTo(entry);
+
+        apply(entry);
+
+        String zeros = "000f c080c080c080c080c080c080";
+        byte[] snapshot = hex(
+                "4a4f424a32",
+                head,
+                "00000001" + zeros + "03c3ab 00000003 324332 00000000000003eb",
+                "00000001" + zeros + "03c3aa 0000001b 0000000000000002" + replies,
+                "00000001" + zeros + "07c390 00000001 37 00000000000007d0",
+                "00000001 00022e74 00000001 00016b 00000001 37");
+        assertThat(bytesOf(machine.version())).isEqualTo(snapshot);
+        assertThat(bytesOf(ObjectVersion.readFrom(new ByteArrayInputStream(snapshot), new ModeCheck())))
+                .isEqualTo(snapshot);
+    }
+
+    @Test
+    void outcomeAfterAnotherRunOfTheSameRequestsIsIgnored() {
+        long first = request(1, "2C1");
+        long second = request(2, "2C2");
+        assertThat(request(1, "2C1")).isEqualTo(first);
+        assertThat(OutcomeMachine.wasApplied(apply(outcome(FIRST, 3, 1, first, "3"))))
+                .isTrue();
+
+        assertThat(OutcomeMachine.wasApplied(apply(outcome(FIRST, 1, 1, first, "1"))))
+                .isFalse();
+        assertThat(OutcomeMachine.wasApplied(apply(outcome(new BatchOutcome.Id(1, 1), 2, 1, second, "2"))))
+                .isFalse();
+        assertThat(machine.version().data().table(".t").rows().get("k"))
+                .asString()
+                .isEqualTo("3");
+        assertThat(machine.version().requests.has(second)).isTrue();
+    }
+
+    @Test
+    void waitingCallersGetTheirRepliesFromASnapshotOrLearnThatTheyAreLost() throws IOException {
+        long expired = request(1, "2C1");
+        long answered = request(2, "2C2");
+        long open = request(3, "2C3");
+        OutcomeMachine follower = new OutcomeMachine();
+        follower.restore(
+                index, 1, new ByteArrayInputStream(bytesOf(machine.snapshot().orElseThrow())));
+        ReplyWaiters waiters = new ReplyWaiters(follower, Surroundings.on(Runnable::run));
+        follower.observers.add(waiters);
+        List<CompletableFuture<byte[]>> calls = List.of(expired, answered, open).stream()
+                .map(number -> waiters.await(number, Duration.ofMinutes(1)))
+                .toList();
+        apply(outcome(FIRST, 1, 1, expired, "1"));
+        apply(outcome(new BatchOutcome.Id(1, 1), 2, 700_000, answered, "2"));
+
+        follower.restore(
+                index, 1, new ByteArrayInputStream(bytesOf(machine.snapshot().orElseThrow())));
+
+        assertThat(calls.get(0).join()).asString().startsWith("1UThe result of the command is lost");
+        assertThat(calls.get(1).join()).asString().isEqualTo("1R2");
+        assertThat(calls.get(2)).isNotDone();
+        follower.apply(++index, 1, outcome(new BatchOutcome.Id(1, 2), 3, 700_000, open, "3"));
+        assertThat(calls.get(2).join()).asString().isEqualTo("1R3");
+    }
+
+    @Test
+    void groupContinuesGivenEventsAndTheirIds() {
+        ObjectVersion start = ObjectVersion.initial(TableSet.EMPTY, Map.of(7L, new byte[1]), 9_000);
+        BatchOutcome emits =
+                new BatchOutcome(FIRST, BatchOutcome.Head.FIRST, List.of(), List.of(new byte[1]), Map.of());
+
+        assertThat(start.after(emits).events().rows().keySet())
+                .map(RowMap::numberOf)
+                .containsExactly(7L, 9_000L);
+    }
+
+    @Test
+    void logOfTheOtherModeIsRefused() {
+        assertThatThrownBy(() -> request(1, "1Sstate Bank")).hasMessageContaining("written with Replicated.builder");
+    }
+}

@@ -1,0 +1,237 @@
+package io.jangada.objects.transactional;
+
+import static io.jangada.objects.transactional.ObjectGroup.await;
+import static io.jangada.objects.transactional.ObjectGroup.failureOf;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.error.CommandRejectedException;
+import io.jangada.objects.Command;
+import io.jangada.objects.CommandContext;
+import io.jangada.objects.Replicated;
+import io.jangada.objects.ReplicatedClient;
+import io.jangada.objects.Table;
+import io.jangada.ports.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two releases of a shop use the same folder in turn. */
+@Timeout(180)
+final class RollbackTest {
+    static final class One {
+        enum Status {
+            OPEN
+        }
+
+        record Line(String item, int amount) {}
+
+        record Stock(int amount) {}
+
+        static final class Order {
+            Status status = Status.OPEN;
+            int cents;
+            final List<Line> lines = new ArrayList<>();
+        }
+
+        static final class Shop {
+            final Map<Integer, Order> orders = new Table<>();
+            final Map<String, Stock> stock = new Table<>();
+            int sold;
+        }
+
+        record Buy(int order) implements Command<Shop, Integer> {
+            @Override
+            public Integer applyTo(Shop shop, CommandContext context) {
+                Order found = shop.orders.computeIfAbsent(order, any -> new Order());
+                found.lines.add(0, new Line("tea", 1));
+                found.cents += 5;
+                shop.stock.merge("tea", new Stock(-1), (old, one) -> new Stock(old.amount - 1));
+                return ++shop.sold;
+            }
+        }
+
+        record DoubleLines(int order) implements Command<Shop, Boolean> {
+            @Override
+            public Boolean applyTo(Shop shop, CommandContext context) {
+                requireNonNull(shop.orders.get(order)).lines.replaceAll(line -> new Line(line.item, 2 * line.amount));
+                return true;
+            }
+        }
+    }
+
+    static final class Two {
+        enum Status {
+            PAID,
+            OPEN
+        }
+
+        record Line(String item, long amount, @Nullable String note) {}
+
+        record Stock(double amount, @Nullable String shelf) {}
+
+        record Paid(long order) {}
+
+        static final class Order {
+            Status status = Status.OPEN;
+            long cents;
+            String channel = "web";
+            final List<Line> lines = new ArrayList<>();
+        }
+
+        static final class Shop {
+            final Map<Long, Order> orders = new Table<>();
+            final Map<String, Stock> stock = new Table<>();
+            final Map<String, String> settings = new Table<>();
+            long sold;
+            String owner = "nobody";
+
+            Shop() {
+                settings.put("currency", "EUR");
+            }
+        }
+
+        record Buy(long order, @Nullable String note) implements Command<Shop, Long> {
+            @Override
+            public Long applyTo(Shop shop, CommandContext context) {
+                Order found = shop.orders.computeIfAbsent(order, any -> new Order());
+                found.lines.add(new Line("cake", 1, note));
+                found.channel = "phone";
+                shop.stock.merge("tea", new Stock(0, "top"), (old, one) -> new Stock(old.amount, "top"));
+                shop.settings.put("theme", "dark");
+                shop.owner = "ana";
+                return ++shop.sold;
+            }
+        }
+
+        record Pay(long order) implements Command<Shop, Boolean> {
+            @Override
+            public Boolean applyTo(Shop shop, CommandContext context) {
+                shop.orders.computeIfAbsent(order, any -> new Order()).status = Status.PAID;
+                shop.orders.computeIfAbsent(order + 1, any -> new Order()).cents = 1L << 40;
+                context.emit(new Paid(order));
+                context.schedule("remind", context.now().plusSeconds(1), new Remind());
+                return true;
+            }
+        }
+
+        record Remind() implements Command<Shop, Boolean> {
+            @Override
+            public Boolean applyTo(Shop shop, CommandContext context) {
+                shop.settings.merge("reminders", "x", String::concat);
+                return true;
+            }
+        }
+    }
+
+    static final class Three {
+        static final class Shop {
+            final Map<String, One.Order> orders = new Table<>();
+        }
+    }
+
+    private final ObjectGroup group;
+    private final List<Two.Paid> paid = new CopyOnWriteArrayList<>();
+
+    RollbackTest(@TempDir Path folder) {
+        group = new ObjectGroup(folder, 1);
+    }
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    private static Replicated.Builder<One.Shop> one() {
+        return Replicated.transactional(One.Shop::new).commands(One.Buy.class, One.DoubleLines.class);
+    }
+
+    private Replicated.Builder<Two.Shop> two() {
+        return Replicated.transactional(Two.Shop::new)
+                .commands(Two.Buy.class, Two.Pay.class, Two.Remind.class)
+                .onEvent(Two.Paid.class, (id, event) -> paid.add(event));
+    }
+
+    @Test
+    void olderReleaseKeepsUnknownFieldsAndTables() throws IOException {
+        group.start(0, one()).execute(new One.Buy(1)).join();
+        Replicated<Two.Shop> newer = group.start(0, two());
+        assertThat(newer.read(shop -> List.of(requireNonNull(shop.orders.get(1L)).channel, shop.owner, shop.settings))
+                        .join())
+                .containsExactly("web", "nobody", Map.of("currency", "EUR"));
+        assertThat(newer.execute(new Two.Buy(1, "gift")).join()).isEqualTo(2);
+
+        Replicated<One.Shop> older = group.start(0, one());
+        assertThat(older.execute(new One.Buy(1)).join()).isEqualTo(3);
+        assertThat(failureOf(older.execute(new One.DoubleLines(1))))
+                .isInstanceOf(CommandRejectedException.class)
+                .hasMessageContainingAll("Line.note", "discardFields");
+
+        Two.Shop shop = group.start(0, two()).read(state -> state).join();
+        Two.Order order = requireNonNull(shop.orders.get(1L));
+        assertThat(order.lines)
+                .containsExactly(
+                        new Two.Line("tea", 1, null), new Two.Line("tea", 1, null), new Two.Line("cake", 1, "gift"));
+        assertThat(List.of(order.channel, order.cents, shop.owner, shop.sold)).containsExactly("phone", 10L, "ana", 3L);
+        assertThat(shop.stock).isEqualTo(Map.of("tea", new Two.Stock(-2, "top")));
+        assertThat(shop.settings).isEqualTo(Map.of("currency", "EUR", "theme", "dark"));
+
+        assertThat(group.start(0, one().discardFields("Line.note"))
+                        .execute(new One.DoubleLines(1))
+                        .join())
+                .isTrue();
+    }
+
+    @Test
+    void olderReleaseKeepsEventsAndTimersAndRejectsCallsOnUnknownValues() throws IOException {
+        Replicated<Two.Shop> newer = group.start(0, two().deliverEventsWhile(() -> false));
+        newer.execute(new Two.Pay(1)).join();
+        long dueMillis = System.currentTimeMillis() + 1_100;
+
+        Replicated<One.Shop> older = group.start(0, one());
+        assertThat(failureOf(older.execute(new One.Buy(1)))).hasMessageContaining("does not know Status.PAID");
+        assertThat(failureOf(older.execute(new One.Buy(2)))).hasMessageContaining("orders[].cents");
+        assertThat(failureOf(older.read(shop -> shop.orders.get(1)))).isInstanceOf(CommandRejectedException.class);
+        await(() -> System.currentTimeMillis() > dueMillis);
+        assertThat(older.execute(new One.Buy(3)).join()).isEqualTo(1);
+        assertThat(older.pendingEvents(9).join())
+                .extracting(Replicated.PendingEvent::type)
+                .containsExactly("Paid");
+
+        Replicated<Two.Shop> again = group.start(0, two());
+        await(() -> !paid.isEmpty()
+                && again.read(shop -> shop.settings.containsKey("reminders")).join());
+        assertThat(paid).containsOnly(new Two.Paid(1));
+        assertThat(again.read(shop -> shop.settings.get("reminders")).join()).isEqualTo("x");
+        assertThat(again.read(shop -> requireNonNull(shop.orders.get(2L)).cents).join())
+                .isEqualTo(1L << 40);
+    }
+
+    @Test
+    void olderLeaderRejectsOnlyWhatItDoesNotKnowInACommand() throws IOException {
+        List<String> address = FreePorts.addresses(1);
+        group.start(0, one().serve(address.get(0)));
+        try (ReplicatedClient<Two.Shop> client = ReplicatedClient.start(address)) {
+            assertThat(failureOf(client.execute(new Two.Buy(1, "gift")))).hasMessageContaining("Buy.note");
+            assertThat(failureOf(client.execute(new Two.Pay(1)))).hasMessageContaining("does not know the Command Pay");
+            assertThat(client.execute(new Two.Buy(1, null)).join()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void otherTypeOfKeysIsRejected() throws IOException {
+        group.start(0, one()).execute(new One.Buy(1)).join();
+
+        assertThat(failureOf(group.start(0, Replicated.transactional(Three.Shop::new))
+                        .read(shop -> shop.orders.get("1"))))
+                .hasMessageContaining("as a Table of integer, but this release as a Table of string");
+    }
+}
