@@ -342,8 +342,8 @@ public final class Replicated<S> implements AutoCloseable {
         }
 
         /**
-         * Drops the stored values of removed fields, such as {@code "Order.note"}, whenever a command uses their row.
-         * By default they are kept for a rollback. Only for a transactional object.
+         * Drops the stored values of removed fields, such as {@code "Order.note"}, whenever a command changes their
+         * row. By default they are kept for a rollback. Only for a transactional object.
          */
         public Builder<S> discardFields(String... names) {
             requireTransactional(transactional);

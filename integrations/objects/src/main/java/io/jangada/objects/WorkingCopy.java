@@ -25,6 +25,9 @@ final class WorkingCopy<S> {
     private static final long MAX_USED_BYTES = 64 << 20;
     private static final long MAX_CHANGED_BYTES = 16 << 20;
 
+    /** Beyond this size, a command stores no row that it has only read in the form of another release. */
+    private static final long MAX_CONVERTED_BYTES = 64 << 10;
+
     /** The table whose only row has the fields of the state. */
     private static final String ROOT = "state";
 
@@ -96,11 +99,10 @@ final class WorkingCopy<S> {
                         table.extended.get(row.getKey()),
                         path,
                         MAX_ROW_BYTES);
-                addIfChanged(
-                        changes,
-                        new TableSet.Change(nameOf(table.binding), row.getKey(), bytes),
-                        table.binding.rows,
-                        path);
+                TableSet.Change change = new TableSet.Change(nameOf(table.binding), row.getKey(), bytes);
+                if (changedBytes < MAX_CONVERTED_BYTES || !table.isOnlyConverted(row.getKey(), bytes)) {
+                    addIfChanged(changes, change, table.binding.rows, path);
+                }
                 if (limited && changedBytes > MAX_CHANGED_BYTES) {
                     throw new UnstorableException("It changes more than " + MAX_CHANGED_BYTES
                             + " bytes of rows. Store a shared value once, or divide it into several commands");
@@ -143,6 +145,21 @@ final class WorkingCopy<S> {
                         + ", but this release as a " + binding.keys.signature() + ". Use a new name for other keys");
             }
             table.rows.attach(stored, this, signature == null && stored.rows().isEmpty());
+        }
+
+        /** Returns whether these bytes differ from the stored row only because this release has written them. */
+        boolean isOnlyConverted(String key, byte[] bytes) {
+            byte[] before = stored.rows().get(key);
+            if (before == null || Arrays.equals(before, bytes)) {
+                return false;
+            }
+            BindingScope fresh = new BindingScope(BindingScope.Use.ROW);
+            try {
+                Object row = fresh.readPart(binding.rows, BindingScope.parse(before, 0), "");
+                return Arrays.equals(bytes, fresh.write(binding.rows, row, null, "", MAX_ROW_BYTES));
+            } catch (UnstorableException e) {
+                return false; // The command has replaced a row that this release cannot read.
+            }
         }
 
         @Override

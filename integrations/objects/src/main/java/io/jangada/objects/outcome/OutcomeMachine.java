@@ -98,7 +98,8 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         return new IllegalStateException(
                 entry.length > 0 && entry[0] == '1'
                         ? ModeCheck.otherFormat('1', FORMAT)
-                        : "The entry is not from a replicated object in format 2. Use the program that wrote it, and skip no entry");
+                        : "The entry is not from a replicated object in format 2. "
+                                + "Use the program that wrote it, and skip no entry");
     }
 
     @Override

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.error.CommandRejectedException;
+import io.jangada.core.config.Limits;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
@@ -132,6 +133,24 @@ final class RollbackTest {
         }
     }
 
+    record Fill(int first, int count) implements Command<One.Shop, Integer> {
+        @Override
+        public Integer applyTo(One.Shop shop, CommandContext context) {
+            for (int number = first; number < first + count; number++) {
+                shop.orders.put(number, new One.Order());
+            }
+            return shop.orders.size();
+        }
+    }
+
+    record Sum() implements Command<Two.Shop, Long> {
+        @Override
+        public Long applyTo(Two.Shop shop, CommandContext context) {
+            requireNonNull(shop.orders.get(3_999L)).cents++;
+            return shop.orders.values().stream().mapToLong(order -> order.cents).sum();
+        }
+    }
+
     static final class Three {
         static final class Shop {
             final Map<String, One.Order> orders = new Table<>();
@@ -224,6 +243,16 @@ final class RollbackTest {
             assertThat(failureOf(client.execute(new Two.Pay(1)))).hasMessageContaining("does not know the Command Pay");
             assertThat(client.execute(new Two.Buy(1, null)).join()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void addedFieldDoesNotTurnAScanIntoALargeChange() throws IOException {
+        group.start(0, one().commands(Fill.class)).execute(new Fill(0, 4_000)).join();
+        Replicated<Two.Shop> newer = group.start(
+                0, two().commands(Sum.class).node(node -> node.limits(Limits.DEFAULT.withMaxCommandBytes(256 << 10))));
+
+        assertThat(newer.execute(new Sum()).join()).isEqualTo(1);
+        assertThat(newer.execute(new Sum()).join()).isEqualTo(2);
     }
 
     @Test

@@ -37,11 +37,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Failures, limits, timers and listeners, with real members. */
+@Tag("slow")
 @Timeout(180)
 final class TransactionTest {
     /** The code of {@link Do}. All members are in this process. */
