@@ -50,7 +50,9 @@ final class ObjectReplies {
     /** Also names the superclasses of the exception, after its location. */
     static byte[] failedWithParents(Throwable why) {
         StringBuilder parents = new StringBuilder();
-        for (Class<?> type = why.getClass().getSuperclass(); type != Object.class; type = type.getSuperclass()) {
+        for (Class<?> type = why.getClass().getSuperclass();
+                type != null && type != Object.class;
+                type = type.getSuperclass()) {
             parents.append(CommandFailedException.PARENT).append(type.getName());
         }
         return failed(why, parents.toString());

@@ -245,8 +245,7 @@ public final class Replicated<S> implements AutoCloseable {
         private final Set<String> discarded = new HashSet<>();
         private final List<Function<TransactionalModel<S>, Consumer<ChangeFeed.Difference>>> changes =
                 new ArrayList<>();
-        private Duration commandTimeLimit = Duration.ofSeconds(5);
-        private long maxStateBytes = Runtime.getRuntime().maxMemory() / 4;
+        private CommandRunner.Bounds bounds = CommandRunner.Bounds.DEFAULT;
         private @Nullable String clientAddress;
 
         private Builder(Supplier<? extends S> initialState, boolean transactional) {
@@ -321,10 +320,7 @@ public final class Replicated<S> implements AutoCloseable {
         /** Sets the time after which the leader rejects a running command: 5 s by default. Only if transactional. */
         public Builder<S> commandTimeLimit(Duration limit) {
             requireTransactional(transactional);
-            if (limit.toNanos() <= 0) {
-                throw new IllegalArgumentException("commandTimeLimit is " + limit + "; it must be positive");
-            }
-            commandTimeLimit = limit;
+            bounds = new CommandRunner.Bounds(limit, bounds.stateBytes());
             return this;
         }
 
@@ -334,10 +330,7 @@ public final class Replicated<S> implements AutoCloseable {
          */
         public Builder<S> maxStateBytes(long bytes) {
             requireTransactional(transactional);
-            if (bytes <= 0) {
-                throw new IllegalArgumentException("maxStateBytes is " + bytes + "; it must be positive");
-            }
-            maxStateBytes = bytes;
+            bounds = new CommandRunner.Bounds(bounds.commandTime(), bytes);
             return this;
         }
 
@@ -417,9 +410,7 @@ public final class Replicated<S> implements AutoCloseable {
                 throws IOException {
             Jangada<SessionReply<byte[]>> node = Jangada.builder(machine);
             nodeSettings.accept(node);
-            RaftNode<SessionReply<byte[]>> started = node.start();
-            mode.await(started);
-            return started;
+            return mode.checked(node.start());
         }
 
         private Replicated<S> startDeterministic() throws IOException {
@@ -452,20 +443,12 @@ public final class Replicated<S> implements AutoCloseable {
 
         TransactionalMember.Setup<S> setup() {
             TransactionalModel<S> model = new TransactionalModel<>(initialState, commands, queries, events, discarded);
-            OutboxListener<Object> listener = listeners;
-            BooleanSupplier permitted = delivers;
             return new TransactionalMember.Setup<>(
                     model,
-                    (id, event) -> {
-                        boolean receives = permitted.getAsBoolean();
-                        if (receives) {
-                            listener.onEvent(id, model.eventOf(event));
-                        }
-                        return receives;
-                    },
+                    model.ofEvents(listeners, delivers),
                     changes.stream().map(each -> each.apply(model)).toList(),
                     options,
-                    new CommandRunner.Bounds(commandTimeLimit, maxStateBytes));
+                    bounds);
         }
 
         ObjectModel<S> model() {

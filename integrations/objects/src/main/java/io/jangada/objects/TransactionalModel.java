@@ -11,6 +11,7 @@ import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.CommandEffect;
+import io.jangada.objects.outcome.EventPump;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.TableRows;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,13 +45,13 @@ final class TransactionalModel<S> {
 
     private static final int MAX_TIMER_NAME_CHARS = 1_024;
     private static final Instant LATEST_TIMER = Instant.parse("9999-12-31T00:00:00Z");
+    private static final ThreadLocal<Object> RUNNING = new ThreadLocal<>();
 
     final RequestBindings commands;
     private final RequestBindings queries;
     private final Binding events;
     private final Bindings.OfState state;
     private final Supplier<? extends S> initial;
-    private final ThreadLocal<Boolean> inCommand = ThreadLocal.withInitial(() -> false);
 
     TransactionalModel(
             Supplier<? extends S> initial,
@@ -135,12 +137,12 @@ final class TransactionalModel<S> {
     }
 
     boolean isInCommand() {
-        return inCommand.get();
+        return equals(RUNNING.get());
     }
 
     /** Runs a command on a copy. Any failure leaves only a reply. */
     CommandEffect run(byte[] request, UserCall call, long nowMillis, Supplier<Random> random) {
-        inCommand.set(true);
+        RUNNING.set(this);
         try {
             Command<S, ?> command = (Command<S, ?>) commands.read(request, RequestCodec.HEADER_BYTES);
             WorkingCopy<S> copy = new WorkingCopy<>(state, initial, call, true);
@@ -154,7 +156,7 @@ final class TransactionalModel<S> {
         } catch (Throwable e) {
             return CommandEffect.none(ObjectReplies.failedWithParents(e));
         } finally {
-            inCommand.set(false);
+            RUNNING.remove();
         }
     }
 
@@ -191,7 +193,18 @@ final class TransactionalModel<S> {
         }
     }
 
-    Object eventOf(byte[] bytes) {
+    /** Returns a receiver that passes events to the listener while the condition holds. */
+    EventPump.Receiver ofEvents(OutboxListener<Object> listener, BooleanSupplier permitted) {
+        return (id, event) -> {
+            boolean receives = permitted.getAsBoolean();
+            if (receives) {
+                listener.onEvent(id, eventOf(event));
+            }
+            return receives;
+        };
+    }
+
+    private Object eventOf(byte[] bytes) {
         return requireNonNull(
                 new BindingScope(BindingScope.Use.RESULT).readPart(events, BindingScope.parse(bytes, 0), ""));
     }

@@ -37,7 +37,18 @@ public final class CommandRunner {
     }
 
     /** The time limit of a command, and the size up to which the data may grow. */
-    public record Bounds(Duration commandTime, long stateBytes) {}
+    public record Bounds(Duration commandTime, long stateBytes) {
+        public static final Bounds DEFAULT =
+                new Bounds(Duration.ofSeconds(5), Runtime.getRuntime().maxMemory() / 4);
+
+        public Bounds {
+            if (commandTime.toNanos() <= 0) {
+                throw new IllegalArgumentException("commandTimeLimit is " + commandTime + "; it must be positive");
+            } else if (stateBytes <= 0) {
+                throw new IllegalArgumentException("maxStateBytes is " + stateBytes + "; it must be positive");
+            }
+        }
+    }
 
     private record Running(PendingWork work, UserCall call, long nowMillis) {}
 

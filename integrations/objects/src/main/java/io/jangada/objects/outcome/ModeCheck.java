@@ -35,9 +35,9 @@ public final class ModeCheck {
     }
 
     /** Waits until a started node has read the start of its snapshot. If it is of the other mode, closes the node. */
-    public void await(RaftNode<?> node) throws IOException {
+    public <N extends RaftNode<?>> N checked(N node) throws IOException {
         if (node.newestSnapshot().isEmpty()) {
-            return;
+            return node;
         }
         Consumer<NodeStatus> listener = status -> {
             if (status.failure() != null || status.ready() || status.health() == NodeStatus.Health.CLOSED) {
@@ -52,5 +52,6 @@ public final class ModeCheck {
             node.close();
             throw new IOException(found);
         }
+        return node;
     }
 }
