@@ -8,10 +8,10 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.objects.outcome.ChangeFeed;
-import io.jangada.objects.outcome.CommandRunner;
 import io.jangada.objects.outcome.ModeCheck;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
+import io.jangada.objects.outcome.TransactionRunner;
 import io.jangada.remote.RemoteServer;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionClock;
@@ -245,7 +245,7 @@ public final class Replicated<S> implements AutoCloseable {
         private final Set<String> discarded = new HashSet<>();
         private final List<Function<TransactionalModel<S>, Consumer<ChangeFeed.Difference>>> changes =
                 new ArrayList<>();
-        private CommandRunner.Bounds bounds = CommandRunner.Bounds.DEFAULT;
+        private TransactionRunner.Bounds bounds = TransactionRunner.Bounds.DEFAULT;
         private @Nullable String clientAddress;
 
         private Builder(Supplier<? extends S> initialState, boolean transactional) {
@@ -320,7 +320,7 @@ public final class Replicated<S> implements AutoCloseable {
         /** Sets the time after which the leader rejects a running command: 5 s by default. Only if transactional. */
         public Builder<S> commandTimeLimit(Duration limit) {
             requireTransactional(transactional);
-            bounds = new CommandRunner.Bounds(limit, bounds.stateBytes());
+            bounds = new TransactionRunner.Bounds(limit, bounds.stateBytes());
             return this;
         }
 
@@ -330,7 +330,7 @@ public final class Replicated<S> implements AutoCloseable {
          */
         public Builder<S> maxStateBytes(long bytes) {
             requireTransactional(transactional);
-            bounds = new CommandRunner.Bounds(bounds.commandTime(), bytes);
+            bounds = new TransactionRunner.Bounds(bounds.commandTime(), bytes);
             return this;
         }
 

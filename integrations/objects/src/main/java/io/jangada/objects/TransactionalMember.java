@@ -7,12 +7,12 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.outcome.ChangeFeed;
-import io.jangada.objects.outcome.CommandRunner;
 import io.jangada.objects.outcome.EventPump;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.OutcomeNode;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.Surroundings;
+import io.jangada.objects.outcome.TransactionRunner;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +34,7 @@ final class TransactionalMember<S> implements ObjectMode<S> {
             EventPump.Receiver events,
             List<Consumer<ChangeFeed.Difference>> changes,
             SessionOptions options,
-            CommandRunner.Bounds bounds) {}
+            TransactionRunner.Bounds bounds) {}
 
     private final RaftNode<SessionReply<byte[]>> node;
     private final OutcomeMachine machine;
@@ -48,7 +48,7 @@ final class TransactionalMember<S> implements ObjectMode<S> {
     private final SessionKeeper ownSession;
 
     private final AtomicBoolean marked = new AtomicBoolean();
-    private volatile @Nullable CommandRunner runner;
+    private volatile @Nullable TransactionRunner runner;
 
     TransactionalMember(
             RaftNode<SessionReply<byte[]>> node, OutcomeMachine machine, Setup<S> setup, Surroundings surroundings) {
@@ -67,7 +67,7 @@ final class TransactionalMember<S> implements ObjectMode<S> {
         machine.onChange(this::changed);
         setup.changes.forEach(listener -> new ChangeFeed(machine, listener, surroundings).start());
         Observation unused = node.whileLeading(term -> {
-            CommandRunner started = new CommandRunner(
+            TransactionRunner started = new TransactionRunner(
                     term,
                     machine,
                     (request, call, nowMillis) -> setup.model.run(request, call, nowMillis, surroundings.random()),
@@ -81,7 +81,7 @@ final class TransactionalMember<S> implements ObjectMode<S> {
     }
 
     private void changed() {
-        CommandRunner current = runner;
+        TransactionRunner current = runner;
         if (current != null) {
             current.wake();
         }

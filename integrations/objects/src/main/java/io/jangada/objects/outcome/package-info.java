@@ -1,7 +1,7 @@
 /**
  * The engine of the transactional mode. The leader runs each command on a copy, and the log stores its outcome. This
  * package handles only bytes, and reaches the code of the user through functions. Start with {@link OutcomeMachine} and
- * {@link CommandRunner}.
+ * {@link TransactionRunner}.
  */
 @NullMarked
 package io.jangada.objects.outcome;

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * <p>It continues on its own uncommitted data. If an outcome fails or is ignored, it discards that data, and starts
  * again from the committed version. This is safe at any time, because each outcome names its predecessor.
  */
-public final class CommandRunner {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
+public final class TransactionRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
     private static final long MAX_EVENT_BYTES = 32 << 20;
     private static final int MAX_BATCH_COMMANDS = 256;
     private static final int MAX_IN_FLIGHT = 8;
@@ -87,7 +87,7 @@ public final class CommandRunner {
     /** The latest command that must not run again after a recovery. */
     private @Nullable Refusal refusal;
 
-    public CommandRunner(
+    public TransactionRunner(
             Leadership<SessionReply<byte[]>> leadership,
             OutcomeMachine machine,
             Program program,
