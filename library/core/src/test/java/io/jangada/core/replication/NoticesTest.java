@@ -48,7 +48,7 @@ class NoticesTest {
     @Test
     void eachTypeHasAnIdOfItsOwn() {
         assertThat(Notice.class.getPermittedSubclasses())
-                .map(type -> Notice.Id.of(type).value())
+                .extracting(type -> Notice.Id.of(type).value())
                 .doesNotHaveDuplicates()
                 .allMatch(value -> value < Notice.Id.STATE);
     }

@@ -7,7 +7,11 @@ import org.jspecify.annotations.Nullable;
 /** The command before which the applier waits for a skip, as it tells the duty that asks the others. Thread-safe. */
 public final class SkipWait {
 
-    /** @param searchedTerm the term of the last entry that the applier has searched for the record */
+    /**
+     * One wait.
+     *
+     * @param searchedTerm the term of the last entry that the applier has searched for the record
+     */
     public record Waiting(long index, boolean hasFailed, long searchedTerm, Event append) {}
 
     private final Inbox<?> inbox;

@@ -6,14 +6,13 @@ import io.jangada.core.message.StateNotice;
 import io.jangada.core.notice.Notice;
 import io.jangada.core.replication.Notices;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /** Passes each message to its duty, and runs the duties that are awake, in their order. Only for the loop. */
 public final class Duties {
 
     private final DutySlot<?>[] slots;
-    private final Map<Object, Integer> receivers = new IdentityHashMap<>(8);
+    private final IdentityHashMap<Object, Integer> receivers = new IdentityHashMap<>(8);
 
     /** One bit for each slot that the next {@link #run} visits. */
     private long awake;

@@ -29,7 +29,10 @@ public interface Duty {
     /** Handles a notice of a type that {@link DutySlot#receiving} has named. */
     default void receive(NodeId from, Notice notice, Turn turn) {}
 
-    /** Handles such a {@code StateNotice}, or observes such a message of the protocol after its step in the core. */
+    /**
+     * Handles a message that {@link DutySlot#receiving} has named: a {@code StateNotice}, or a message of the protocol
+     * after its step in the core.
+     */
     default void receive(Message message, Turn turn) {}
 
     /** Fails the open requests, because the node has failed or is closed. It can be called repeatedly. */

@@ -36,8 +36,6 @@ public final class CommandForwarder implements Duty {
     /** The probes that a leader must answer, without confirming its support, to count as an older release. */
     private static final int MAX_PROBES = 8;
 
-    private static final Consumer<byte[]> UNCHANGED = command -> {};
-
     private final OpenProposals<?> proposals;
     private final Supplier<ClockSurvey> clocks;
     private final Applier<?> applier;
@@ -200,7 +198,7 @@ public final class CommandForwarder implements Duty {
     private @Nullable Consumer<byte[]> prepareSessions(RaftStatus status, long nowNanos) {
         SessionChecks sessions = applier.sessions();
         if (!sessions.hasSessions() || !proposals.hasNext(status)) {
-            return UNCHANGED;
+            return command -> {};
         }
         long earliest = sessions.holdsProposals(nowNanos) ? -1 : clocks.get().epochMillis(nowNanos);
         long latest = earliest + clocks.get().uncertaintyMillis();

@@ -21,8 +21,14 @@ final class NodeShapeRules {
      * The released methods {@code Worker.onWork}, {@code LocalNode.start} and those of {@code SharedTransport} set the
      * callbacks of these classes. A future gets its executor when a node accepts the request.
      */
-    private static final Set<String> SET_THROUGH_THE_API =
-            Set.of("SignalledWorker", "Inbox", "CallbackExecutor", "SharedJournal", "HostMemory", "RequestFuture");
+    private static final Set<String> SET_THROUGH_THE_API = Set.of(
+            "SignalledWorker",
+            "Inbox",
+            "CallbackExecutor",
+            "SharedJournal",
+            "HostMemory",
+            "HostHeartbeats",
+            "RequestFuture");
 
     /** Released static methods and wrappers give these classes no argument that could carry the value. */
     private static final Set<String> THREAD_LOCALS = Set.of("GroupScope", "SnapshotCalls", "SessionListener");
