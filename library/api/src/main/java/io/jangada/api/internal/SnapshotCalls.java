@@ -7,9 +7,9 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.SnapshotMeta;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -71,9 +71,11 @@ public record SnapshotCalls(Path home, boolean shares) {
                 return 0;
             }
         }
-        try (PushbackInputStream state = new PushbackInputStream(store.open(at), Integer.BYTES)) {
+        try (InputStream opened = store.open(at)) {
+            InputStream state = opened.markSupported() ? opened : new BufferedInputStream(opened);
+            state.mark(Integer.BYTES);
             byte[] magic = state.readNBytes(Integer.BYTES);
-            state.unread(magic);
+            state.reset();
             machine.restore(at.index(), at.term(), state);
             return magic.length < Integer.BYTES ? 0 : ByteBuffer.wrap(magic).getInt();
         }
