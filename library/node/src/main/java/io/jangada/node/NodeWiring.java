@@ -39,6 +39,7 @@ import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.duty.Duties;
 import io.jangada.node.duty.DutySlot;
 import io.jangada.node.host.GroupTransport;
+import io.jangada.node.leadership.AutomaticTransfers;
 import io.jangada.node.leadership.Fitness;
 import io.jangada.node.leadership.JobStarts;
 import io.jangada.node.leadership.Lateness;
@@ -97,6 +98,7 @@ final class NodeWiring<R extends @Nullable Object> {
     private final EffectExecutor<R> executor;
     private final CommandForwarder forwarder;
     private final Fitness fitness;
+    private final AutomaticTransfers transfers;
     private final RecentDelays lateness;
     private final LoopReports reports;
     private final DutySlot<VersionSurvey> versions;
@@ -118,11 +120,12 @@ final class NodeWiring<R extends @Nullable Object> {
                         .receiving(SKIP_QUERY, SKIP),
                 when(
                                 () -> applier.unreadable() != null || background.hasUnreadable(),
-                                () -> new UnreadableEntries(applier, background, workers.log(), fitness))
+                                () -> new UnreadableEntries(applier, background, workers.log()))
                         .receiving(RepairResponse.class),
                 always(driver),
                 when(() -> host == null, () -> new Lateness(lateness)),
-                always(fitness).receiving(Notice.Transfer.class, HeartbeatResponse.class),
+                always(fitness),
+                always(transfers).receiving(Notice.Transfer.class, HeartbeatResponse.class),
                 always(forwarder).receiving(Notice.Support.class, ReadIndexResponse.class),
                 when(
                         () -> !jobs.isEmpty() && !applier.isWitness(),
@@ -177,8 +180,8 @@ final class NodeWiring<R extends @Nullable Object> {
         this.forwarder = new CommandForwarder(initial.raft(), requests.proposals(), applier, clocks);
         this.lateness = host == null ? new RecentDelays() : host.lateness();
         Slowness slowness = new Slowness(lateness, workers.journal().syncs());
-        this.fitness = new Fitness(
-                initial.raft().timing(), raft, standing, slowness, applier::appliedIndex, admission::rejects);
+        this.fitness = new Fitness(raft, standing, slowness, applier, admission::rejects);
+        this.transfers = new AutomaticTransfers(fitness);
         this.reports = new LoopReports(initial, workers.observers(), workers.meters());
         NodeParts<R> parts = loopWith(initial, admission, slowness);
         this.loop = parts.loop();
@@ -194,7 +197,7 @@ final class NodeWiring<R extends @Nullable Object> {
         Applier<R> applier = workers.applier();
         LoopMeter meter = new LoopMeter(workers.meters());
         var submitter = new RequestSubmitter<>(
-                initial, inbox, requests, applier, standing, meter, admission, forwarder, fitness, survey, clock);
+                initial, inbox, requests, applier, standing, meter, admission, forwarder, transfers, survey, clock);
 
         NodeId self = initial.raft().self();
         AppendListeners listeners = new AppendListeners(workers.callbacks());

@@ -19,6 +19,8 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.disk.Journal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -173,6 +175,14 @@ public final class Group {
     /** Paused nodes: their workers do not run, and messages wait in their inboxes. */
     final Set<NodeId> paused = new HashSet<>();
 
+    /** The nodes whose state machine is blocked. */
+    public final Set<NodeId> blocked = new HashSet<>();
+    /** The duration that a node measures for each sync. */
+    public final Map<NodeId, Long> syncMillis = new HashMap<>();
+
+    /** Applies to the nodes that start later. */
+    public int inboxCapacity = 1 << 16;
+
     public Predicate<Message> lost = message -> false;
     /** The appends that lose the origins of their entries, as with an older release. */
     Predicate<Message> withoutOrigins = message -> false;
@@ -224,7 +234,14 @@ public final class Group {
         Membership start = initial.getOrDefault(id, membership.isMember(id) ? membership : Membership.NONE);
         RaftConfig raft = new RaftConfig(
                 id, start, Timing.DEFAULT, Limits.DEFAULT, new SnapshotLimits(10, 64, 100 << 20), options);
-        NodeConfig config = NodeConfig.of(raft).withSnapshots(setup.snapshots());
+        NodeConfig usual = NodeConfig.of(raft);
+        NodeConfig config = new NodeConfig(
+                raft,
+                usual.group(),
+                usual.requestTimeout(),
+                inboxCapacity,
+                usual.maxUnappliedEntries(),
+                setup.snapshots());
         StateMachine<String> machine =
                 otherMachines.getOrDefault(id, () -> machine(id)).get();
         nodes.put(id, LocalNode.assemble(config, ports(id), machine, ++runs));
@@ -302,7 +319,7 @@ public final class Group {
         return store;
     }
 
-    MemoryStorage storage(NodeId id) {
+    public MemoryStorage storage(NodeId id) {
         MemoryStorage storage = storages.get(id);
         if (storage == null) {
             throw new IllegalStateException("no storage of " + id);
@@ -342,7 +359,13 @@ public final class Group {
 
     /** Runs each worker of a node once, as a thread would that read the clock at this time. */
     void run(NodeId id, long lookedAtNanos) {
-        node(id.value()).workers().forEach(worker -> worker.runOnce(lookedAtNanos));
+        for (Worker worker : node(id.value()).workers()) {
+            if (worker instanceof Journal) {
+                worker.runOnce(lookedAtNanos - syncMillis.getOrDefault(id, 0L) * MILLISECOND);
+            } else if (!(worker instanceof Applier && blocked.contains(id))) {
+                worker.runOnce(lookedAtNanos);
+            }
+        }
     }
 
     /** Reports to each node a connection to every other node, with its incarnation. */
@@ -376,7 +399,7 @@ public final class Group {
     }
 
     /** Delivers a message again. */
-    void redeliver(Message message) {
+    public void redeliver(Message message) {
         network.add(message);
     }
 

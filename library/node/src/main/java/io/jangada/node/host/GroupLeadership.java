@@ -1,30 +1,24 @@
 package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
-import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.GroupRow;
-import io.jangada.core.message.Message;
-import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.TransferNotice;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.step.Event;
+import io.jangada.node.duty.Turn;
+import io.jangada.node.leadership.AutomaticTransfers;
 import io.jangada.node.request.Inbox;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The leadership of one group on this host, as {@link LeaderPlacement} sees and moves it. Thread-safe, except for
- * {@link #runTurn}.
+ * {@link #recordTenure}.
  */
 final class GroupLeadership {
-    /** The request id for which no client waits. */
-    private static final long NO_REQUEST = 0;
-
     /** The group accepts no commands until the target has caught up, so the target must not lag further. */
     private static final long MAX_LAG_ENTRIES = 4_096;
 
@@ -58,26 +52,22 @@ final class GroupLeadership {
     private final HostHeartbeats heartbeats;
     private final GroupContacts contacts;
     private final long timeoutNanos;
-    private final AtomicReference<@Nullable Move> wanted = new AtomicReference<>();
+    private final Inbox<?> inbox;
 
-    private volatile @Nullable Inbox<?> inbox;
     private volatile Tenure tenure = new Tenure(0, 0);
-    /** A transfer that arrives before this time was chosen by a host. */
-    private volatile long announcedUntilNanos;
-    /** The term that this node wins if the latest transfer of a user succeeds. */
-    private volatile long requestedTerm;
 
-    GroupLeadership(GroupId group, GroupTransport transport, HostHeartbeats heartbeats, GroupContacts contacts) {
+    GroupLeadership(
+            GroupId group,
+            GroupTransport transport,
+            HostHeartbeats heartbeats,
+            GroupContacts contacts,
+            Inbox<?> inbox) {
         this.group = group;
         this.transport = transport;
         this.heartbeats = heartbeats;
         this.contacts = contacts;
         this.timeoutNanos = heartbeats.timing().electionTimeoutMaxNanos();
-        this.announcedUntilNanos = heartbeats.nanoTime();
-    }
-
-    void attach(Inbox<?> ofNode) {
-        inbox = ofNode;
+        this.inbox = inbox;
     }
 
     GroupId group() {
@@ -110,15 +100,6 @@ final class GroupLeadership {
         return own != null && own.term() == latest.term() && nowNanos - latest.restsUntilNanos() >= 0;
     }
 
-    /** Records the messages that show who has chosen a transfer. Without a notice, it counts as that of a user. */
-    void observe(Message message) {
-        if (message instanceof TransferNotice) {
-            announcedUntilNanos = heartbeats.nanoTime() + timeoutNanos;
-        } else if (message instanceof TimeoutNow && heartbeats.nanoTime() - announcedUntilNanos >= 0) {
-            requestedTerm = message.term() + 1;
-        }
-    }
-
     /**
      * Asks the loop to transfer the leadership of this term.
      *
@@ -126,51 +107,35 @@ final class GroupLeadership {
      */
     Move move(NodeId target, long term, boolean urgent, long nowNanos) {
         Move move = new Move(target, term, nowNanos, urgent);
-        wanted.set(move);
-        wake();
+        inbox.run(turn -> start(move, turn));
         return move;
     }
 
     void wake() {
-        Inbox<?> ofNode = inbox;
-        if (ofNode != null) {
-            ofNode.wake();
-        }
+        inbox.wake();
     }
 
-    /** Records a new leadership, and starts or declines the wanted transfer. Only for the thread of the loop. */
-    void runTurn(Raft raft, RaftStatus status, long nowNanos) {
+    /** Records a new leadership. Only for the thread of the loop. */
+    void recordTenure(RaftStatus status, long nowNanos) {
         if (status.leads() && status.term() != tenure.term()) {
-            int timeouts = status.term() == requestedTerm ? REST_AFTER_REQUEST : REST;
+            int timeouts = status.term() == transport.requestedTerm() ? REST_AFTER_REQUEST : REST;
             tenure = new Tenure(status.term(), nowNanos + timeouts * timeoutNanos);
         }
-        Move move = wanted.get() == null ? null : wanted.getAndSet(null);
-        Inbox<?> ofNode = inbox;
-        if (move == null || ofNode == null) {
-            return;
-        }
-        boolean ready = allows(move, status)
-                && raft.progress(nowNanos).stream().anyMatch(peer -> isReadyTarget(peer, move, status));
-        boolean fit = raft.isFitToLead(move.target, nowNanos);
-        if (ready && (fit || move.urgent)) {
-            transport.send(group, new TransferNotice(status.self(), move.target));
-            // A draining host must leave, so the core chooses the best other voter.
-            ofNode.event(new Event.Transfer(NO_REQUEST, fit ? move.target : NodeId.NONE, timeoutNanos));
-        } else {
-            move.declined = true;
-            if (ready) {
-                // The report of an idle target can be outdated. The heartbeats of a read update it.
-                ofNode.event(new Event.Read(List.of(NO_REQUEST)));
-            }
-        }
     }
 
-    private static boolean allows(Move move, RaftStatus status) {
-        Membership members = status.currentMembership();
-        return status.term() == move.term
-                && status.membership().index() <= status.commitIndex()
-                && !members.isJoint()
-                && (move.urgent || members.promotions().isEmpty());
+    private void start(Move move, Turn turn) {
+        RaftStatus status = turn.status();
+        long nowNanos = turn.nowNanos();
+        boolean ready = status.term() == move.term
+                && (move.urgent || turn.members().promotions().isEmpty())
+                && turn.raft().progress(nowNanos).stream().anyMatch(peer -> isReadyTarget(peer, move, status));
+        Event event = ready ? AutomaticTransfers.transferOrProbe(move.target, move.urgent, nowNanos, turn) : null;
+        if (event instanceof Event.Transfer) {
+            transport.send(group, new TransferNotice(status.self(), move.target));
+        } else {
+            move.declined = true;
+        }
+        turn.step(event);
     }
 
     private boolean isReadyTarget(PeerProgress peer, Move move, RaftStatus status) {

@@ -14,6 +14,8 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.ReplicaMessage;
+import io.jangada.core.message.TimeoutNow;
+import io.jangada.core.message.TransferNotice;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.apply.Applier;
@@ -51,7 +53,12 @@ public final class GroupTransport implements Transport {
     private final HostedGroups groups;
     private final HostMembers members;
     private final GroupContacts contacts;
-    private final GroupLeadership leadership;
+    private final HostHeartbeats heartbeats;
+
+    /** A transfer that arrives before this time was chosen by a host. */
+    private volatile long announcedUntilNanos;
+
+    private volatile long requestedTerm;
 
     public GroupTransport(
             GroupId id, Transport transport, HostedGroups groups, HostHeartbeats heartbeats, HostMembers members) {
@@ -60,7 +67,8 @@ public final class GroupTransport implements Transport {
         this.groups = groups;
         this.members = members;
         this.contacts = new GroupContacts(id, groups, heartbeats);
-        this.leadership = new GroupLeadership(id, this, heartbeats, contacts);
+        this.heartbeats = heartbeats;
+        this.announcedUntilNanos = heartbeats.nanoTime();
     }
 
     public ComparisonBudget budget() {
@@ -87,7 +95,7 @@ public final class GroupTransport implements Transport {
     public LoopTimers timersFor(Parts parts) {
         parts.journal.measureOnRequest(groups::spaceIsLow);
         parts.journal.joinIfShared(groups.journal());
-        leadership.attach(parts.inbox);
+        GroupLeadership leadership = new GroupLeadership(id, this, heartbeats, contacts, parts.inbox);
         HostedLoop hosted = new HostedLoop(parts, contacts, leadership, groups.loopLag());
         groups.add(id, hosted);
         contacts.publish(parts.raft.status());
@@ -111,11 +119,25 @@ public final class GroupTransport implements Transport {
                     receiver.receive(Extensions.formFor(receiver, new MovedNotice(notice.from(), notice.to(), last)));
                 } else if (isForOutsiders(content) || contacts.accepts(message.from())) {
                     contacts.heard(message.from());
-                    leadership.observe(content);
+                    observeTransfer(content);
                     receiver.receive(Extensions.formFor(receiver, message));
                 }
             }
         });
+    }
+
+    /** Records the messages that show who has chosen a transfer. Without a notice, it counts as that of a user. */
+    private void observeTransfer(Message message) {
+        if (message instanceof TransferNotice) {
+            announcedUntilNanos = heartbeats.nanoTime() + heartbeats.timing().electionTimeoutMaxNanos();
+        } else if (message instanceof TimeoutNow && heartbeats.nanoTime() - announcedUntilNanos >= 0) {
+            requestedTerm = message.term() + 1;
+        }
+    }
+
+    /** Returns the term that this node wins if the latest transfer of a user succeeds. */
+    long requestedTerm() {
+        return requestedTerm;
     }
 
     /**

@@ -112,7 +112,7 @@ final class HostedLoop extends LoopTimers {
                 inbox.wake();
             }
         }
-        leadership.runTurn(raft, status, nowNanos);
+        leadership.recordTenure(status, nowNanos);
         diskUnfit = !raft.hasAmpleSpace() || raft.diskStall(nowNanos).isThere();
         commitIndex = status.commitIndex();
         long overdueNanos = nowNanos - raft.nextDeadline();

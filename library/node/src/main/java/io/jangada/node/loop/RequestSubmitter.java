@@ -19,7 +19,7 @@ import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.duty.Turn;
-import io.jangada.node.leadership.Fitness;
+import io.jangada.node.leadership.AutomaticTransfers;
 import io.jangada.node.life.PeerSurvey;
 import io.jangada.node.life.Standing;
 import io.jangada.node.request.GroupOperation;
@@ -55,7 +55,7 @@ public final class RequestSubmitter<R> {
     private final LoopMeter meter;
     private final CommandAdmission admission;
     private final CommandForwarder commands;
-    private final Fitness fitness;
+    private final AutomaticTransfers transfers;
     private final @Nullable PeerSurvey survey;
     private final Clock clock;
 
@@ -71,7 +71,7 @@ public final class RequestSubmitter<R> {
             LoopMeter meter,
             CommandAdmission admission,
             CommandForwarder commands,
-            Fitness fitness,
+            AutomaticTransfers transfers,
             @Nullable PeerSurvey survey,
             Clock clock) {
         this.config = config;
@@ -82,7 +82,7 @@ public final class RequestSubmitter<R> {
         this.meter = meter;
         this.admission = admission;
         this.commands = commands;
-        this.fitness = fitness;
+        this.transfers = transfers;
         this.survey = survey;
         this.clock = clock;
     }
@@ -284,7 +284,7 @@ public final class RequestSubmitter<R> {
             read.future.thenRun(() -> inbox.report(again));
             inbox.offer(read);
         } else if (status.leads()) {
-            turn.step(fitness.transferIfFit(transfer.target, clock.nanoTime()));
+            transfers.request(transfer.target, clock.nanoTime(), turn);
         } else {
             turn.send(status.leader(), new Notice.Transfer(status.term(), transfer.target));
         }

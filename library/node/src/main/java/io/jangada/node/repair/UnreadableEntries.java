@@ -5,9 +5,6 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
-import io.jangada.core.model.Membership;
-import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerProgress;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import io.jangada.node.apply.Applier;
@@ -16,7 +13,6 @@ import io.jangada.node.disk.LogReads;
 import io.jangada.node.disk.UnreadableEntryException;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
-import io.jangada.node.leadership.Fitness;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +26,9 @@ public final class UnreadableEntries implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadableEntries.class);
     /** The number of longest election timeouts between two warnings, and between two snapshots. */
     private static final int PAUSE_TIMEOUTS = 10;
-    /** The number of longest election timeouts after which a waiting leader accepts an unfit successor. */
-    private static final int UNFIT_TIMEOUTS = 3;
 
     private final Applier<?> applier;
     private final BackgroundWorker background;
-    private final Fitness fitness;
     private final LogReads log;
     /** The last unreadable entry that another member needs, and the last one that a snapshot must remove; or 0. */
     private long requestedIndex;
@@ -47,15 +40,13 @@ public final class UnreadableEntries implements Duty {
     /** The time since which this node has led without that entry. */
     private long sinceNanos;
 
-    private int transfers;
     private long warnAtNanos = Long.MIN_VALUE;
     private long snapshotAtNanos = Long.MIN_VALUE;
 
-    public UnreadableEntries(Applier<?> applier, BackgroundWorker background, LogReads log, Fitness fitness) {
+    public UnreadableEntries(Applier<?> applier, BackgroundWorker background, LogReads log) {
         this.applier = applier;
         this.background = background;
         this.log = log;
-        this.fitness = fitness;
     }
 
     private void found(UnreadableEntryException failure, Turn turn) {
@@ -104,31 +95,11 @@ public final class UnreadableEntries implements Duty {
             compact(status, turn);
         }
         fetch(unapplied == null || !log.copyWith(unapplied.index).isEmpty() ? requestedIndex : unapplied.index, turn);
-        if (status.leads() && awaitedIndex != 0 && nowNanos - sinceNanos >= turn.electionNanos()) {
-            if (requestedIndex > status.commitIndex()) {
-                // This leader can commit nothing. The next one has a copy of the entry, or truncates it.
-                turn.step(new Event.StepDown(Turn.NO_REQUEST));
-            } else if (unapplied != null) {
-                turn.step(transfer(status, turn));
-            }
+        if (status.leads() && requestedIndex > status.commitIndex() && nowNanos - sinceNanos >= turn.electionNanos()) {
+            // This leader can commit nothing. The next one has a copy of the entry, or truncates it.
+            turn.step(new Event.StepDown(Turn.NO_REQUEST));
         }
         return nowNanos + turn.timing().heartbeatIntervalNanos();
-    }
-
-    /** Only a follower can receive a snapshot. If no voter is fit to lead, the reachable ones are tried in turn. */
-    private Event transfer(RaftStatus status, Turn turn) {
-        long nowNanos = turn.nowNanos();
-        Membership members = status.currentMembership();
-        List<NodeId> voters = turn.raft().progress(nowNanos).stream()
-                .filter(peer -> peer.unheardForNanos() < turn.electionNanos())
-                .map(PeerProgress::node)
-                .filter(peer -> members.isVoter(peer) && !members.infoOf(peer).isWitness())
-                .toList();
-        if (voters.isEmpty() || nowNanos - sinceNanos < UNFIT_TIMEOUTS * turn.electionNanos()) {
-            return fitness.transferIfFit(NodeId.NONE, nowNanos);
-        }
-        sinceNanos = nowNanos;
-        return new Event.Transfer(Turn.NO_REQUEST, voters.get(transfers++ % voters.size()), turn.electionNanos());
     }
 
     private void fetch(long index, Turn turn) {

@@ -14,6 +14,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import io.jangada.core.step.Event;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,21 @@ final class HouseRules {
             .resideInAPackage("io.jangada.node..")
             .should(new KeepThePackageOrder(NODE_ORDER))
             .because("duties and workers do not know the loop, and the loop does not know about hosts");
+
+    /** {@code GroupOperation.Transfer} is the call of {@code transferLeadership} by a user. */
+    static final ArchRule ONE_RULE_STARTS_TRANSFERS = noClasses()
+            .that()
+            .resideInAPackage("io.jangada.node..")
+            .and()
+            .doNotHaveFullyQualifiedName("io.jangada.node.leadership.AutomaticTransfers")
+            .and()
+            .doNotHaveFullyQualifiedName("io.jangada.node.request.GroupOperation$Transfer")
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "a constructor of Event.Transfer is the target",
+                    access -> access.getTargetOwner().isEquivalentTo(Event.Transfer.class)
+                            && access.getName().equals("<init>")))
+            .because("a new cause of transfers is a TransferReason, so that it checks its successor and pauses");
 
     static final ArchRule NO_PACKAGE_CYCLES = slices().matching("io.jangada.(**)")
             .should()

@@ -32,6 +32,7 @@ final class HouseRulesTest {
                 Named.of("package order of the core", HouseRules.CORE_PACKAGE_ORDER),
                 Named.of("package order of the storage module", HouseRules.STORAGE_PACKAGE_ORDER),
                 Named.of("package order of the node", HouseRules.NODE_PACKAGE_ORDER),
+                Named.of("one rule starts automatic transfers", HouseRules.ONE_RULE_STARTS_TRANSFERS),
                 Named.of("no package cycles", HouseRules.NO_PACKAGE_CYCLES),
                 Named.of("few fields", HouseRules.FEW_FIELDS),
                 Named.of("no meaningless class names", HouseRules.NO_EMPTY_NAMES),
