@@ -33,6 +33,8 @@ public final class MemoryStorage implements Storage {
     public boolean failReads;
     public StorageSpace space = StorageSpace.UNLIMITED;
     public int spaceAsked;
+    public boolean sharesSync;
+    public Runnable onSync = () -> {};
     int syncs;
 
     @Override
@@ -128,6 +130,12 @@ public final class MemoryStorage implements Storage {
             throw new IOException("the disk is gone");
         }
         syncs++;
+        onSync.run();
+    }
+
+    @Override
+    public boolean sharesSync() {
+        return sharesSync;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.jangada.node.observe;
 
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * How slow a node is: how late its timers run, and how long its syncs take. All members measure the same, so a leader
@@ -14,16 +15,17 @@ public final class Slowness {
     private static final int FACTOR = 8;
 
     private final RecentDelays timers;
-    private final RecentDelays syncs;
+    private final Supplier<RecentDelays> syncs;
     private volatile OptionalLong restsUntilNanos = OptionalLong.empty();
 
-    public Slowness(RecentDelays timers, RecentDelays syncs) {
+    /** @param syncs returns the measurements of the journal, which change when it joins that of a host */
+    public Slowness(RecentDelays timers, Supplier<RecentDelays> syncs) {
         this.timers = timers;
         this.syncs = syncs;
     }
 
     private long lastingNanos(long nowNanos) {
-        return Math.max(timers.lowestNanos(nowNanos), syncs.lowestNanos(nowNanos));
+        return Math.max(timers.lowestNanos(nowNanos), syncs.get().lowestNanos(nowNanos));
     }
 
     public boolean isSlow(long nowNanos) {
@@ -49,7 +51,7 @@ public final class Slowness {
     public long reportNanos(long nowNanos) {
         return timers.lowestNanos(nowNanos) < 0
                 ? -1
-                : Math.max(timers.highestNanos(nowNanos), syncs.highestNanos(nowNanos));
+                : Math.max(timers.highestNanos(nowNanos), syncs.get().highestNanos(nowNanos));
     }
 
     /** Returns the cause and the remedy. A paused process also measures long syncs, so late timers come first. */
@@ -58,6 +60,7 @@ public final class Slowness {
         return late >= SLOW_NANOS
                 ? "its timers have run " + late / 1_000_000
                         + " ms late for seconds. Check its CPU limit and its garbage collector"
-                : "its syncs have taken " + syncs.lowestNanos(nowNanos) / 1_000_000 + " ms for seconds. Check its disk";
+                : "its syncs have taken " + syncs.get().lowestNanos(nowNanos) / 1_000_000
+                        + " ms for seconds. Check its disk";
     }
 }

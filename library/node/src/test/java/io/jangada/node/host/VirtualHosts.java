@@ -79,6 +79,9 @@ final class VirtualHosts {
     long loopTurns;
     long workerRuns;
 
+    /** The time that the clock of a host adds until the running worker returns, as if a call were slow. */
+    long stepNanos;
+
     private final Map<Long, SharedTransport> hosts = new HashMap<>();
     private final Map<Place, LocalNode<String>> nodes = new LinkedHashMap<>();
     private final Map<Place, MemoryStorage> storages = new HashMap<>();
@@ -113,7 +116,7 @@ final class VirtualHosts {
 
     SharedTransport startHost(long host) {
         SharedTransport shared = SharedTransport.assemble(
-                NodeId.of(host), new Wire(host), Timing.DEFAULT, () -> nowNanos, random.nextLong());
+                NodeId.of(host), new Wire(host), Timing.DEFAULT, () -> nowNanos + stepNanos, random.nextLong());
         shared.workers().forEach(worker -> tasks.add(new Task(new Place(host, 0), worker)));
         shared.spreadLeaders(spreads);
         return shared;
@@ -239,6 +242,7 @@ final class VirtualHosts {
                 task.running = true;
                 long next = task.worker.runOnce(nowNanos);
                 task.running = false;
+                stepNanos = 0;
                 task.deadlineNanos = Math.min(task.deadlineNanos, next);
             }
         }
