@@ -59,7 +59,8 @@ class BlockedLeaderTest {
         RaftNode<String> first = nodes.get(0);
         machines.get(0).gate = gate;
         while (gate.getNumberOfDependents() == 0) {
-            await(() -> first.status().raft().leads());
+            // An earlier command can block the node after it has lost the leadership, which then does not return.
+            await(() -> first.status().raft().leads() || gate.getNumberOfDependents() > 0);
             CompletableFuture<String> unused = first.propose(new byte[1]);
             Thread.sleep(TIMEOUT_MILLIS);
         }
