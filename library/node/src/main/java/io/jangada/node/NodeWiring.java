@@ -179,7 +179,7 @@ final class NodeWiring<R extends @Nullable Object> {
         var admission = new CommandAdmission(initial, inbox, requests.proposals(), executor, applier, clock);
         this.forwarder = new CommandForwarder(initial.raft(), requests.proposals(), applier, clocks);
         this.lateness = host == null ? new RecentDelays() : host.lateness();
-        Slowness slowness = new Slowness(lateness, workers.journal()::syncs);
+        Slowness slowness = new Slowness(lateness, workers.journal().syncs());
         this.fitness = new Fitness(raft, standing, slowness, applier, admission::rejects);
         this.transfers = new AutomaticTransfers(fitness);
         this.reports = new LoopReports(initial, workers.observers(), workers.meters());

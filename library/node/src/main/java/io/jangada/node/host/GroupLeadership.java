@@ -12,6 +12,7 @@ import io.jangada.node.duty.Turn;
 import io.jangada.node.leadership.AutomaticTransfers;
 import io.jangada.node.request.Inbox;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,22 +29,12 @@ final class GroupLeadership {
     /** The same after a transfer that a user has requested. */
     private static final int REST_AFTER_REQUEST = 60;
 
-    /** A transfer that the host wants. */
-    static final class Move {
-        final NodeId target;
-        final long term;
-        final long startNanos;
-        private final boolean urgent;
-        /** True if the loop has not started the transfer, because the group or the target is not ready for it. */
-        volatile boolean declined;
-
-        private Move(NodeId target, long term, long startNanos, boolean urgent) {
-            this.target = target;
-            this.term = term;
-            this.startNanos = startNanos;
-            this.urgent = urgent;
-        }
-    }
+    /**
+     * A transfer that the host wants.
+     *
+     * @param declined becomes true if the loop does not start it, because the group or the target is not ready
+     */
+    record Move(NodeId target, long term, long startNanos, boolean urgent, AtomicBoolean declined) {}
 
     private record Tenure(long term, long restsUntilNanos) {}
 
@@ -106,7 +97,7 @@ final class GroupLeadership {
      * @param urgent whether the transfer may interrupt the catch-up of a new voter
      */
     Move move(NodeId target, long term, boolean urgent, long nowNanos) {
-        Move move = new Move(target, term, nowNanos, urgent);
+        Move move = new Move(target, term, nowNanos, urgent, new AtomicBoolean());
         inbox.run(turn -> start(move, turn));
         return move;
     }
@@ -133,7 +124,7 @@ final class GroupLeadership {
         if (event instanceof Event.Transfer) {
             transport.send(group, new TransferNotice(status.self(), move.target));
         } else {
-            move.declined = true;
+            move.declined.set(true);
         }
         turn.step(event);
     }

@@ -143,7 +143,7 @@ final class LeaderMoves {
     void update(long nowNanos) {
         open.entrySet().removeIf(move -> hasEnded(move.getKey(), move.getValue(), nowNanos));
         openByTarget.clear();
-        open.values().forEach(move -> openByTarget.merge(move.target, 1, Integer::sum));
+        open.values().forEach(move -> openByTarget.merge(move.target(), 1, Integer::sum));
         pausedSinceNanos.values().removeIf(sinceNanos -> nowNanos - sinceNanos >= PAUSE * timeoutNanos);
         departures.keySet().removeIf(group -> group.row() == null);
         failures.entrySet().removeIf(failure -> {
@@ -158,14 +158,14 @@ final class LeaderMoves {
         if (own == null) {
             return true;
         }
-        boolean declined = move.declined;
-        if (declined || nowNanos - move.startNanos >= timeoutNanos + timeoutNanos / 4) {
+        boolean declined = move.declined().get();
+        if (declined || nowNanos - move.startNanos() >= timeoutNanos + timeoutNanos / 4) {
             Failure previous = failures.get(group);
             int timeouts = (previous == null ? 0 : previous.timeouts()) + (declined ? 0 : 1);
             long atNanos = declined && previous != null ? previous.atNanos() : nowNanos;
-            failures.put(group, new Failure(move.target, move.term, timeouts, atNanos, nowNanos));
-            if (!declined && !own.leader().equals(move.target)) {
-                pausedSinceNanos.put(move.target, nowNanos);
+            failures.put(group, new Failure(move.target(), move.term(), timeouts, atNanos, nowNanos));
+            if (!declined && !own.leader().equals(move.target())) {
+                pausedSinceNanos.put(move.target(), nowNanos);
             }
             return true;
         }

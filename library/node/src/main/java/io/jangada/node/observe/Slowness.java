@@ -1,7 +1,6 @@
 package io.jangada.node.observe;
 
 import java.util.OptionalLong;
-import java.util.function.Supplier;
 
 /**
  * How slow a node is: how late its timers run, and how long its syncs take. All members measure the same, so a leader
@@ -15,17 +14,16 @@ public final class Slowness {
     private static final int FACTOR = 8;
 
     private final RecentDelays timers;
-    private final Supplier<RecentDelays> syncs;
+    private final RecentDelays syncs;
     private volatile OptionalLong restsUntilNanos = OptionalLong.empty();
 
-    /** @param syncs returns the measurements of the journal, which change when it joins that of a host */
-    public Slowness(RecentDelays timers, Supplier<RecentDelays> syncs) {
+    public Slowness(RecentDelays timers, RecentDelays syncs) {
         this.timers = timers;
         this.syncs = syncs;
     }
 
     private long lastingNanos(long nowNanos) {
-        return Math.max(timers.lowestNanos(nowNanos), syncs.get().lowestNanos(nowNanos));
+        return Math.max(timers.lowestNanos(nowNanos), syncs.lowestNanos(nowNanos));
     }
 
     public boolean isSlow(long nowNanos) {
@@ -51,7 +49,7 @@ public final class Slowness {
     public long reportNanos(long nowNanos) {
         return timers.lowestNanos(nowNanos) < 0
                 ? -1
-                : Math.max(timers.highestNanos(nowNanos), syncs.get().highestNanos(nowNanos));
+                : Math.max(timers.highestNanos(nowNanos), syncs.highestNanos(nowNanos));
     }
 
     /** Returns the cause and the remedy. A paused process also measures long syncs, so late timers come first. */
@@ -60,7 +58,6 @@ public final class Slowness {
         return late >= SLOW_NANOS
                 ? "its timers have run " + late / 1_000_000
                         + " ms late for seconds. Check its CPU limit and its garbage collector"
-                : "its syncs have taken " + syncs.get().lowestNanos(nowNanos) / 1_000_000
-                        + " ms for seconds. Check its disk";
+                : "its syncs have taken " + syncs.lowestNanos(nowNanos) / 1_000_000 + " ms for seconds. Check its disk";
     }
 }
