@@ -7,7 +7,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.notice.Notice.Id;
+import io.jangada.core.notice.Notice;
 import io.jangada.core.notice.NoticeBytes;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,29 +39,30 @@ public final class ExtensionCodec {
         if (message instanceof ReplicaMessage envelope) {
             return envelope.with(encode(envelope.message()));
         } else if (message instanceof ReplicaNotice notice) {
-            return new ReadIndexRequest(notice.from(), notice.to(), NO_TERM, Id.REPLICA);
+            return new ReadIndexRequest(notice.from(), notice.to(), NO_TERM, Notice.Id.REPLICA);
         } else if (message instanceof TransferNotice notice) {
-            return new ReadIndexRequest(notice.from(), notice.to(), NO_TERM, Id.HOST_TRANSFER);
+            return new ReadIndexRequest(notice.from(), notice.to(), NO_TERM, Notice.Id.HOST_TRANSFER);
         } else if (message instanceof RemovalQuery query) {
-            return new ReadIndexRequest(query.from(), query.to(), NO_TERM, Id.REMOVAL);
+            return new ReadIndexRequest(query.from(), query.to(), NO_TERM, Notice.Id.REMOVAL);
         } else if (message instanceof RemovalReport report) {
             return encodeRemoval(report);
         } else if (message instanceof FoundingQuery query) {
-            return new ReadIndexRequest(query.from(), query.to(), NO_TERM, Id.FOUNDING);
+            return new ReadIndexRequest(query.from(), query.to(), NO_TERM, Notice.Id.FOUNDING);
         } else if (message instanceof FoundingReport report) {
             boolean exists = report.finding() != Finding.NO_GROUP;
             long readIndex = report.finding() == Finding.REJECTED ? REJECTION : 0;
-            return new ReadIndexResponse(report.from(), report.to(), NO_TERM, Id.FOUNDING, exists, readIndex);
+            return new ReadIndexResponse(report.from(), report.to(), NO_TERM, Notice.Id.FOUNDING, exists, readIndex);
         } else if (message instanceof HostHeartbeat heartbeat) {
-            return new ForwardRequest(heartbeat.from(), heartbeat.to(), NO_TERM, Id.HOST_HEARTBEAT, bytesOf(heartbeat));
+            return new ForwardRequest(
+                    heartbeat.from(), heartbeat.to(), NO_TERM, Notice.Id.HOST_HEARTBEAT, bytesOf(heartbeat));
         } else if (message instanceof HistoryNotice notice) {
-            return new ForwardRequest(notice.from(), notice.to(), NO_TERM, Id.HISTORY, bytesOf(notice));
+            return new ForwardRequest(notice.from(), notice.to(), NO_TERM, Notice.Id.HISTORY, bytesOf(notice));
         } else if (message instanceof StateNotice notice) {
             byte[] fields = NoticeBytes.of(notice.kind().code(), notice.id(), notice.format(), notice.value());
-            return new ForwardRequest(notice.from(), notice.to(), NO_TERM, Id.STATE, fields);
+            return new ForwardRequest(notice.from(), notice.to(), NO_TERM, Notice.Id.STATE, fields);
         } else if (message instanceof MovedNotice notice) {
             return new ForwardRequest(
-                    notice.from(), notice.to(), NO_TERM, Id.MOVED, MembershipCodec.encode(notice.members()));
+                    notice.from(), notice.to(), NO_TERM, Notice.Id.MOVED, MembershipCodec.encode(notice.members()));
         }
         return message;
     }
@@ -72,14 +73,14 @@ public final class ExtensionCodec {
             return decodeWithoutFields(request);
         } else if (message instanceof ReplicaMessage envelope) {
             return envelope.with(decode(envelope.message()));
-        } else if (message instanceof ChangeResponse response && response.requestId() == Id.REMOVAL) {
+        } else if (message instanceof ChangeResponse response && response.requestId() == Notice.Id.REMOVAL) {
             return decodeRemoval(response);
-        } else if (message instanceof ReadIndexResponse response && response.requestId() == Id.FOUNDING) {
+        } else if (message instanceof ReadIndexResponse response && response.requestId() == Notice.Id.FOUNDING) {
             return new FoundingReport(response.from(), response.to(), findingOf(response));
         } else if (message instanceof ForwardRequest request && isHeartbeat(request)) {
             return decodeHeartbeat(request);
         } else if (message instanceof ForwardRequest request && request.term() == NO_TERM) {
-            return request.requestId() == Id.STATE ? decodeState(request) : decodeWithMembership(request);
+            return request.requestId() == Notice.Id.STATE ? decodeState(request) : decodeWithMembership(request);
         }
         return message;
     }
@@ -95,10 +96,11 @@ public final class ExtensionCodec {
 
     private static Message decodeWithMembership(ForwardRequest request) {
         try {
-            if (request.requestId() == Id.MOVED) {
+            if (request.requestId() == Notice.Id.MOVED) {
                 return new MovedNotice(request.from(), request.to(), MembershipCodec.decode(request.command()));
             }
-            boolean isHistory = request.requestId() == Id.HISTORY && request.command().length > HISTORY_HEADER_BYTES;
+            boolean isHistory =
+                    request.requestId() == Notice.Id.HISTORY && request.command().length > HISTORY_HEADER_BYTES;
             return isHistory ? decodeHistory(request) : request;
         } catch (IllegalArgumentException e) {
             return request;
@@ -122,13 +124,13 @@ public final class ExtensionCodec {
     }
 
     private static Message decodeWithoutFields(ReadIndexRequest request) {
-        if (request.requestId() == Id.REMOVAL) {
+        if (request.requestId() == Notice.Id.REMOVAL) {
             return new RemovalQuery(request.from(), request.to());
-        } else if (request.requestId() == Id.FOUNDING) {
+        } else if (request.requestId() == Notice.Id.FOUNDING) {
             return new FoundingQuery(request.from(), request.to());
-        } else if (request.requestId() == Id.REPLICA) {
+        } else if (request.requestId() == Notice.Id.REPLICA) {
             return new ReplicaNotice(request.from(), request.to());
-        } else if (request.requestId() == Id.HOST_TRANSFER) {
+        } else if (request.requestId() == Notice.Id.HOST_TRANSFER) {
             return new TransferNotice(request.from(), request.to());
         }
         return request;
@@ -143,7 +145,13 @@ public final class ExtensionCodec {
                 };
         ForwardOutcome outcome = refusal == null ? ForwardOutcome.NOT_LEADER : ForwardOutcome.REFUSED;
         return new ChangeResponse(
-                report.from(), report.to(), report.term(), Id.REMOVAL, outcome, refusal, report.membershipIndex());
+                report.from(),
+                report.to(),
+                report.term(),
+                Notice.Id.REMOVAL,
+                outcome,
+                refusal,
+                report.membershipIndex());
     }
 
     private static RemovalReport decodeRemoval(ChangeResponse response) {
@@ -183,7 +191,7 @@ public final class ExtensionCodec {
     private static boolean isHeartbeat(ForwardRequest request) {
         byte[] bytes = request.command();
         return request.term() == NO_TERM
-                && request.requestId() == Id.HOST_HEARTBEAT
+                && request.requestId() == Notice.Id.HOST_HEARTBEAT
                 && bytes.length % ROW_BYTES == HEARTBEAT_HEADER_BYTES
                 && (bytes[0] == 0 || bytes[0] == 1);
     }
