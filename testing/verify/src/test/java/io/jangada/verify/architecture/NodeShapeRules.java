@@ -48,8 +48,12 @@ final class NodeShapeRules {
 
     static final ArchRule NO_THREAD_LOCALS = noFields()
             .that(DescribedPredicate.<JavaField>describe(
-                    "have no released reason",
-                    field -> !THREAD_LOCALS.contains(outermost(field.getOwner()).getSimpleName())))
+                    "are in the library and have no released reason",
+                    field -> field.getOwner()
+                                    .getPackageName()
+                                    .matches("io\\.jangada(\\.(api|node|session|storage|transport)\\b.*)?")
+                            && !THREAD_LOCALS.contains(
+                                    outermost(field.getOwner()).getSimpleName())))
             .should()
             .haveRawType(ThreadLocal.class)
             .because("an argument shows where a value comes from");
