@@ -3,6 +3,7 @@ package io.jangada.coordination.simulation;
 import static io.jangada.coordination.simulation.VirtualGroup.MILLI;
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.coordination.client.Claim;
 import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.simulation.VirtualGroup.Member;
 import io.jangada.coordination.state.CoordinationState;
@@ -26,12 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One seed: three members and two remote clients work under partitions, lost and late messages, pauses, closes,
  * restarts and clocks that drift. Each third seed restores backups and loses the whole group; the others have wall
- * clocks that differ and are set.
+ * clocks that differ and are set. Short scenarios follow, with schedules that random faults rarely produce.
  */
 public final class ChaosRun {
     private static final int INSTANCES = 5;
@@ -39,6 +42,9 @@ public final class ChaosRun {
     private static final long HEALING = 30_000 * MILLI;
     private static final ClientTimes TIMES =
             new ClientTimes(Duration.ofSeconds(3), Duration.ofSeconds(4), Duration.ofMillis(300));
+
+    /** The rates of two clocks differ by up to 9.5 %. */
+    private static final List<Double> RATES = List.of(0.955, 1.0, 1.045);
 
     final VirtualGroup group;
     final HolderLedger ledger = new HolderLedger();
@@ -86,7 +92,72 @@ public final class ChaosRun {
         if (ledger.violations.isEmpty() && backup != null) {
             restoreUnderLongLease(backup);
         }
+        if (ledger.violations.isEmpty()) {
+            releaseBeforeRetry();
+        }
+        if (ledger.violations.isEmpty()) {
+            replaceHolder(INSTANCES + 2, (id, process) -> {
+                if (chance.chance(0.3)) {
+                    process.pause(5_000 * MILLI);
+                } else {
+                    muteAfterLateAnswers(id);
+                }
+            });
+        }
+        if (ledger.violations.isEmpty() && restoring) {
+            replaceHolder(INSTANCES + 3, (id, process) -> {
+                group.network.isolate(id);
+                loseGroup();
+            });
+        }
         return ledger.violations;
+    }
+
+    /** A new remote client with a slow clock loses its lock in a fault. No other fault delays the next holder. */
+    private void replaceHolder(int number, BiConsumer<NodeId, VirtualProcess> fault) {
+        String lock = "replaced" + number;
+        VirtualProcess process = new VirtualProcess(group.time, RATES.get(0), false);
+        new VirtualInstance(group, number, process, TIMES, ledger).claim(lock, 1, true);
+        group.network.runFor(chance.between(300, 1_000) * MILLI);
+        fault.accept(NodeId.of(number), process);
+        Claim next = instance(1 + chance.below(INSTANCES)).claim(lock, 1, true).claim();
+        long end = group.time.now() + HEALING;
+        while (group.time.now() < end && !next.token().isDone()) {
+            group.time.runNext();
+        }
+        if (!next.token().isDone()) {
+            ledger.violations.add("a waiter is not served after the fault of a holder: " + lock);
+        }
+    }
+
+    /**
+     * A remote client loses the first attempt of an acquisition, and releases the claim before the retry. If the
+     * release passes the acquisition, a second release can remove the claim again. So this checks after each event.
+     */
+    private void releaseBeforeRetry() {
+        VirtualInstance remote = instance((int) chance.between(VirtualGroup.SIZE + 1, INSTANCES));
+        group.network.mute(NodeId.of(remote.number));
+        Claim claim = remote.claim("retried", 1, chance.chance(0.5)).claim();
+        group.network.runFor(chance.between(1, 500) * MILLI);
+        group.network.heal(NodeId.of(remote.number));
+        CompletableFuture<Void> released = remote.client.release(claim);
+        GroupRequest claims = new GroupRequest.GetClaims("retried", 1);
+        long end = group.time.now() + 2_000 * MILLI;
+        while (group.time.now() < end && ledger.violations.isEmpty()) {
+            group.time.runNext();
+            // Members can lag, but one of them has applied a release that has an answer.
+            if (released.isDone()
+                    && IntStream.rangeClosed(1, VirtualGroup.SIZE).noneMatch(number -> group.member(number)
+                            .state
+                            .query(claims)
+                            .rows()
+                            .isEmpty())) {
+                ledger.violations.add("a claim has no thread: it is in the group after its release");
+            }
+        }
+        if (!released.isDone()) {
+            ledger.violations.add("a release does not complete: instance " + remote.number);
+        }
     }
 
     /** An unreachable holder has a longer lease than all in the backup, and than the wait of a new group. */
@@ -121,9 +192,8 @@ public final class ChaosRun {
         return requireNonNull(instances.get(number));
     }
 
-    /** The rates of two clocks differ by up to 9.5 %. */
     private void start(int number) {
-        VirtualProcess process = new VirtualProcess(group.time, chance.pick(List.of(0.955, 1.0, 1.045)), !restoring);
+        VirtualProcess process = new VirtualProcess(group.time, chance.pick(RATES), !restoring);
         process.shiftWallClock(restoring ? chance.between(-500, 500) : chance.between(-100_000, 100_000));
         VirtualInstance instance = new VirtualInstance(group, number, process, TIMES, ledger);
         instances.put(number, instance);
@@ -150,6 +220,7 @@ public final class ChaosRun {
         long duration = chance.between(100, 5_000) * MILLI;
         int kind = chance.below(restoring ? 8 : 7);
         if (kind == 7) {
+            lostGroups++;
             loseGroup();
         } else if (kind == 6) {
             VirtualInstance closing = instance(number);
@@ -161,9 +232,7 @@ public final class ChaosRun {
             group.network.isolate(id);
             group.time.after(duration, () -> group.network.heal(id));
         } else if (kind == 1) {
-            // The last renewals succeed, but their answers are late.
-            group.network.delay(id, chance.between(100, 1_500) * MILLI);
-            group.time.after(1_000 * MILLI, () -> group.network.mute(id));
+            muteAfterLateAnswers(id);
             group.time.after(1_000 * MILLI + duration, () -> group.network.heal(id));
         } else if (kind == 2) {
             process.pause(duration);
@@ -179,6 +248,12 @@ public final class ChaosRun {
         }
     }
 
+    /** The renewals of the next second succeed, but their answers are late. */
+    private void muteAfterLateAnswers(NodeId id) {
+        group.network.delay(id, chance.between(100, 1_500) * MILLI);
+        group.time.after(1_000 * MILLI, () -> group.network.mute(id));
+    }
+
     private void restart(VirtualInstance stopped, long afterNanos) {
         stopped.process.kill();
         group.time.after(afterNanos, () -> {
@@ -190,7 +265,6 @@ public final class ChaosRun {
 
     /** All members return with empty disks, while the remote clients continue. */
     private void loseGroup() {
-        lostGroups++;
         group.lose();
         for (int number = 1; number <= VirtualGroup.SIZE; number++) {
             start(number);

@@ -27,17 +27,8 @@ final class PlantedCoordinationBugsTest {
     private static final int SEEDS = 300;
 
     /** Saves the search for the bugs that few seeds find. */
-    private static final Map<Bug, Integer> FIRST_SEEDS = Map.of(
-            Bug.VALID_FROM_THE_ANSWER,
-            83,
-            Bug.NO_MARGIN_FOR_CLOCKS,
-            17,
-            Bug.VALID_DURING_A_PAUSE,
-            32,
-            Bug.ONLY_THE_FIRST_RELEASE_IS_REPEATED,
-            26,
-            Bug.A_RELEASE_PASSES_ITS_ACQUISITION,
-            19);
+    private static final Map<Bug, Integer> FIRST_SEEDS =
+            Map.of(Bug.A_CLOCK_STEP_COUNTS_IN_FULL, 7, Bug.ONLY_THE_FIRST_RELEASE_IS_REPEATED, 14);
 
     enum Bug {
         VALID_FROM_THE_ANSWER(
