@@ -7,16 +7,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
+import io.jangada.api.ReadLevel;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.NodeClosedException;
+import io.jangada.api.internal.MarkFolder;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.bootstrap.InstanceSettings;
+import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.node.disk.BackgroundWorker;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,6 +194,57 @@ class ComparisonsTest {
         assertThat(counts.keySet())
                 .map(id -> status(id.value()))
                 .allMatch(each -> each.health() == Health.RUNNING && each.waitingFor() == null);
+    }
+
+    @Test
+    void theAnswersEndACallWithoutWaitingForATimer() {
+        start(3, 0);
+        group.pass(1_000);
+        CompletableFuture<Integer> version = group.node(2).lowestStateMachineVersion();
+        group.settle();
+        assertThat(version).isCompletedWithValue(1);
+
+        CompletableFuture<StateComparison> comparison = group.node(2).compareStates(MINUTE);
+        group.settle();
+        assertThat(comparison)
+                .isCompletedWithValueMatching(result -> result.equal().equals(ids(1, 2, 3)));
+    }
+
+    /** The node stops only after the file is durable, which can take long. */
+    @Test
+    void anOutvotedMemberRejectsReadsWhileItWritesItsVerdict() {
+        start(3, 0);
+        List<CompletableFuture<Long>> reads = new ArrayList<>();
+        MarkFolder folder = new MarkFolder() {
+            @Override
+            public String location() {
+                return "/data";
+            }
+
+            @Override
+            public List<String> list() {
+                return List.of();
+            }
+
+            @Override
+            public void set(String name, boolean exists) {
+                reads.add(group.node(3).read(ReadLevel.LOCAL, () -> count(3).count));
+                group.node(3).workers().stream()
+                        .filter(worker -> !(worker instanceof BackgroundWorker))
+                        .forEach(worker -> worker.runOnce(group.nowNanos));
+            }
+        };
+        var settings = new InstanceSettings(1, "host:3", new TreeSet<>(), false, new TreeSet<>(), false, 0);
+        group.instances.put(NodeId.of(3), new InstanceSetup(settings, false, Map.of(), text -> "", "", null, folder));
+        restart(3, 1);
+        group.pass(5_000);
+        assertThat(status(3).ready()).isTrue();
+
+        count(3).count++;
+        assertThat(compare(1).suspects()).isEqualTo(ids(3));
+        assertThat(reads).hasSize(1);
+        assertThat(Outcome.failureOf(reads.get(0))).hasMessageContaining("a comparison that clears it");
+        assertThat(status(3).health()).isEqualTo(Health.FAILED);
     }
 
     @Test

@@ -20,6 +20,8 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.bootstrap.InstanceSetup;
+import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.node.disk.Journal;
 import java.io.IOException;
 import java.io.InputStream;
@@ -171,6 +173,9 @@ public final class Group {
     /** The milliseconds by which the time of day on a node is ahead. */
     final Map<NodeId, Long> skewMillis = new HashMap<>();
 
+    /** The settings and data folders of the nodes that start as the builder starts them. */
+    final Map<NodeId, InstanceSetup> instances = new HashMap<>();
+
     final Set<NodeId> cutOff = new HashSet<>();
     /** Paused nodes: their workers do not run, and messages wait in their inboxes. */
     final Set<NodeId> paused = new HashSet<>();
@@ -262,7 +267,9 @@ public final class Group {
         if (storage == null) {
             throw new IllegalStateException("no storage for " + id);
         }
-        return new LocalNode.Ports(storage, snapshots(id), transportOf(id), new Clock() {
+        InstanceSetup instance = instances.get(id);
+        Transport transport = instance == null ? transportOf(id) : new InstanceTransport(transportOf(id), instance);
+        return new LocalNode.Ports(storage, snapshots(id), transport, new Clock() {
             @Override
             public long nanoTime() {
                 return nowNanos;
