@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>If {@code apply} changes the bytes of a command, also override {@link #validateProposal} and
  *       {@link #freesSpace}.
+ *   <li>If the wrapper adds state, also override {@link #snapshot}, the restore methods, {@link #stateForDigest} and
+ *       {@link #digestFormat}. The forwarded format does not follow a {@link #stateMachineVersion} of the wrapper.
  *   <li>The wrapper has only the interfaces that it implements itself. For example, a wrapped
  *       {@link BatchingStateMachine} gets one command at a time.
  *   <li>Do not wrap a {@link Witness}.

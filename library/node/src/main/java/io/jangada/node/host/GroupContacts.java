@@ -116,11 +116,11 @@ final class GroupContacts {
         return true;
     }
 
-    /** Records that another host has changed its row of this group. Thread-safe. */
     boolean seesSuccessor() {
         return anySuccessor;
     }
 
+    /** Records that another host has changed its row of this group. Thread-safe. */
     void rowChanged() {
         outdated = true;
     }
