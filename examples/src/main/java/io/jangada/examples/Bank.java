@@ -4,18 +4,18 @@ import io.jangada.MemberList;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
+import io.jangada.objects.Table;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
-import java.util.TreeMap;
 
 /** A replicated bank. Arguments: this member's address, then all addresses with commas. Type "ana 500" to deposit. */
 public final class Bank {
-    final Map<String, Long> balances = new TreeMap<>();
+    final Map<String, Long> balances = new Table<>();
 
-    /** Every member applies the same commands in the same order, so all banks are equal. */
+    /** A command is a transaction: the leader runs it, and all members store its changes. */
     public record Deposit(String account, long cents) implements Command<Bank, Long> {
         @Override
         public Long applyTo(Bank bank, CommandContext context) {
@@ -24,7 +24,7 @@ public final class Bank {
     }
 
     public static void main(String[] args) throws Exception {
-        Replicated.Builder<Bank> builder = Replicated.builder(Bank::new)
+        Replicated.Builder<Bank> builder = Replicated.transactional(Bank::new)
                 .commands(Deposit.class)
                 .members(MemberList.of(List.of(args[1].split(","))).self(args[0]))
                 .directory(Path.of("bank-" + args[0].replace(':', '-')));

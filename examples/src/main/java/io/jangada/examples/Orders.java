@@ -6,15 +6,16 @@ import io.jangada.objects.CommandContext;
 import io.jangada.objects.OutboxListener;
 import io.jangada.objects.Query;
 import io.jangada.objects.Replicated;
+import io.jangada.objects.Table;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** An order service with an outbox and remote clients. */
 public final class Orders {
-    private final List<Order> orders = new ArrayList<>();
+    private final Map<Integer, Order> orders = new Table<>();
 
     /** A part of the state, a result and an event. */
     public record Order(int number, String item, Instant placed) {}
@@ -24,7 +25,7 @@ public final class Orders {
         @Override
         public Order applyTo(Orders shop, CommandContext context) {
             Order order = new Order(shop.orders.size() + 1, item, context.now());
-            shop.orders.add(order);
+            shop.orders.put(order.number, order);
             context.emit(order);
             return order;
         }
@@ -34,14 +35,16 @@ public final class Orders {
     public record Find(String item) implements Query<Orders, List<Order>> {
         @Override
         public List<Order> readFrom(Orders shop) {
-            return shop.orders.stream().filter(order -> order.item.equals(item)).toList();
+            return shop.orders.values().stream()
+                    .filter(order -> order.item.equals(item))
+                    .toList();
         }
     }
 
     /** Starts a member. The leader passes each order to the warehouse. */
     public static Replicated<Orders> start(
             MemberList members, Path folder, String clientAddress, OutboxListener<Order> warehouse) throws IOException {
-        return Replicated.builder(Orders::new)
+        return Replicated.transactional(Orders::new)
                 .commands(Place.class)
                 .queries(Find.class)
                 .onEvent(Order.class, warehouse)

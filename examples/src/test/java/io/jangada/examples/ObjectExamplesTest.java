@@ -1,14 +1,16 @@
 package io.jangada.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.Jangada;
 import io.jangada.MemberList;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.ReplicatedClient;
 import io.jangada.ports.FreePorts;
-import io.jangada.testkit.machine.SimulationSummary;
-import io.jangada.testkit.machine.StateMachineSimulator;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,15 +21,26 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class ObjectExamplesTest {
     @Test
-    void allMembersDrawTheSameWinners() {
-        Replicated.Builder<Raffle> raffle = Raffle.builder();
-        SimulationSummary summary = StateMachineSimulator.of(
-                        raffle::testMachine,
-                        random -> raffle.encode(
-                                random.nextInt(5) == 0 ? new Raffle.Draw() : new Raffle.Enter("n" + random.nextInt(9))))
-                .invariant(machine -> raffle.stateOf(machine).entrants.size() <= 9)
-                .run(1, 2);
-        assertThat(summary.commands()).isPositive();
+    void aRoundEndsOnRequestOrAtItsClosingTime() throws Exception {
+        BlockingQueue<String> display = new LinkedBlockingQueue<>();
+        try (Replicated<Raffle> raffle = Raffle.builder((round, winner) -> display.add(round + " " + winner))
+                .members(MemberList.of(FreePorts.addresses(1)))
+                .node(Jangada::inMemory)
+                .start()) {
+            Instant closes =
+                    raffle.execute(new Raffle.Enter("ana", Duration.ofDays(1))).get();
+            assertThat(raffle.execute(new Raffle.Enter("bo", Duration.ZERO)).get())
+                    .isEqualTo(closes);
+            assertThatThrownBy(raffle.execute(new Raffle.Enter("bo", Duration.ZERO))::get)
+                    .hasMessageContaining("bo has already entered");
+            String winner = raffle.execute(new Raffle.Draw()).get();
+            assertThat(winner).isIn("ana", "bo");
+            assertThat(display.take()).isEqualTo("1 " + winner);
+
+            raffle.execute(new Raffle.Enter("cy", Duration.ofMillis(50))).get();
+            assertThat(display.take()).isEqualTo("2 cy");
+            assertThat(raffle.read(state -> state.entrants.size()).get()).isZero();
+        }
     }
 
     @Test

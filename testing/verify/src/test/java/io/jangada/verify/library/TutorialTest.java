@@ -8,6 +8,9 @@ import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.ServerCommand;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +24,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Follows docs/library/tutorial.md: takes the files from the page, and compiles the project after each step. */
 final class TutorialTest {
@@ -41,12 +47,12 @@ final class TutorialTest {
 
     @Test
     @Tag("slow")
-    void aSnapshotFromTheClassPathIsRestoredOnTheModulePath() throws IOException {
+    void theDataFromTheClassPathIsRestoredOnTheModulePath() throws IOException {
         follow();
         String path = folder.resolve("classes") + File.pathSeparator + LibraryPath.withObjects();
         String address = "127.0.0.1:" + FreePorts.take(1).get(0);
         assertThat(answers(
-                        "deposit ana 500\nwithdraw ana 900\nwithdraw ana 200\n",
+                        "deposit ana 500\ntransfer ana bo 900\ntransfer ana bo 200\n",
                         "-cp",
                         path,
                         "demo.Main",
@@ -54,7 +60,24 @@ final class TutorialTest {
                         address))
                 .containsExactly("-> 500", "-> ana has only 500 cents", "-> 300");
         assertThat(answers("balance ana\nbalance bo\n", "-p", path, "-m", "demo/demo.Main", address, address))
-                .containsExactly("-> 300", "-> 0");
+                .containsExactly("-> 300", "-> 200");
+    }
+
+    @Test
+    @Tag("slow")
+    void theTestsOfThePagePass() throws Exception {
+        follow();
+        URL[] path = {
+            folder.resolve("classes").toUri().toURL(),
+            folder.resolve("test/classes").toUri().toURL()
+        };
+        try (URLClassLoader loader = new URLClassLoader(path, getClass().getClassLoader())) {
+            Class<?> type = loader.loadClass("demo.BankTest");
+            List<Method> tests =
+                    AnnotationSupport.findAnnotatedMethods(type, Test.class, HierarchyTraversalMode.TOP_DOWN);
+            assertThat(tests).isNotEmpty();
+            tests.forEach(test -> ReflectionSupport.invokeMethod(test, ReflectionSupport.newInstance(type)));
+        }
     }
 
     /** Returns the number of steps. */
