@@ -23,7 +23,8 @@ enum BenchScenario {
     OUTSTANDING,
     MEMBERS,
     LOG_LENGTH,
-    STORE_SIZE;
+    STORE_SIZE,
+    OBJECTS;
 
     Table run(ScenarioSetup setup) throws IOException, InterruptedException {
         return switch (this) {
@@ -50,6 +51,7 @@ enum BenchScenario {
             case MEMBERS -> new Sweeps(setup).members();
             case LOG_LENGTH -> new Sweeps(setup).logLength();
             case STORE_SIZE -> StoreSweep.run(setup);
+            case OBJECTS -> new ObjectCosts(setup).run();
         };
     }
 

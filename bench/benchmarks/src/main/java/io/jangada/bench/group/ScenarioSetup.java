@@ -35,13 +35,23 @@ record ScenarioSetup(Path parent, int heapMebibytes, int warmUpSeconds, int seco
     /** Measures a cluster with this round trip between its nodes. */
     void withCluster(int members, Duration roundTrip, List<String> properties, Measurement measurement)
             throws IOException, InterruptedException {
-        String[] options =
-                properties.stream().map(name -> "-D" + name + "=true").toArray(String[]::new);
-        Path folder = BenchFolder.begin(parent);
-        try (Cluster cluster =
-                Cluster.start(Library.JANGADA.command(heapMebibytes, options), members, folder, roundTrip)) {
+        withCluster(Library.JANGADA.command(heapMebibytes, javaOptions(properties)), members, roundTrip, cluster -> {
             // The compilers of all nodes share the cores.
             cluster.warmUp(warmUpSeconds * members / Cluster.NODES);
+            measurement.run(cluster);
+        });
+    }
+
+    /** Returns the options that enable these system properties. */
+    static String[] javaOptions(List<String> properties) {
+        return properties.stream().map(name -> "-D" + name + "=true").toArray(String[]::new);
+    }
+
+    /** Measures a cluster of nodes that this command starts, without a warm-up. */
+    void withCluster(List<String> command, int members, Duration roundTrip, Measurement measurement)
+            throws IOException, InterruptedException {
+        Path folder = BenchFolder.begin(parent);
+        try (Cluster cluster = Cluster.start(command, members, folder, roundTrip)) {
             measurement.run(cluster);
             cluster.requireEqualNodes();
         } finally {
