@@ -77,6 +77,7 @@ final class ObjectNode implements BenchedNode {
 
     private final Replicated<Tally> object;
 
+    @Deprecated // It can start the deprecated mode.
     private ObjectNode(int self, Path folder, List<Integer> ports) throws IOException {
         Replicated.Builder<Tally> builder = Boolean.getBoolean(DEPRECATED)
                 ? Replicated.builder(() -> new Tally(new TreeMap<>()))
