@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles each block of Java on the pages of the library. A block may use only the variables that it declares, and the
- * four that {@code docs/library/README.md} introduces.
+ * four that {@code docs/library/README.md} introduces. A block that starts with {@code final class} declares types for
+ * all blocks of its page.
  */
 @Tag("slow")
 final class SnippetsTest {
@@ -70,10 +71,12 @@ final class SnippetsTest {
         for (Path page : SourceTree.files(".md")) {
             String name = String.valueOf(page.getFileName());
             if (page.startsWith(SourceTree.root().resolve("docs/library")) && !OTHER_PAGES.contains(name)) {
+                String header = "package page" + sources.size() + ";\n" + IMPORTS;
                 for (MatchResult block :
                         BLOCK.matcher(SourceTree.read(page)).results().toList()) {
                     String type = name.replaceAll("\\W", "_") + sources.size();
-                    sources.add(Files.writeString(folder.resolve(type + ".java"), asClass(type, block.group(1))));
+                    sources.add(
+                            Files.writeString(folder.resolve(type + ".java"), header + asClass(type, block.group(1))));
                 }
             }
         }
@@ -84,8 +87,11 @@ final class SnippetsTest {
     }
 
     private static String asClass(String name, String block) {
+        if (block.startsWith("final class ")) {
+            return block;
+        }
         String members = MEMBERS.matcher(block).lookingAt() ? block : "void run() throws Exception {\n" + block + "}\n";
-        return IMPORTS + "abstract class " + name + " implements StateMachine<String> {\n"
+        return "abstract class " + name + " implements StateMachine<String> {\n"
                 + "ReplicatedMap map;\nJangada<String> builder;\nRaftNode<String> node;\n"
                 + "Coordination coordination;\n" + members + "}\n";
     }
