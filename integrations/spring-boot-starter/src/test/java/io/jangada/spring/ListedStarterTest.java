@@ -2,6 +2,7 @@ package io.jangada.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
@@ -9,13 +10,19 @@ import io.jangada.coordination.Coordination;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
+import io.jangada.objects.CommandFailedException;
 import io.jangada.objects.Replicated;
+import io.jangada.objects.Table;
 import io.jangada.ports.FreePorts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,8 +35,10 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
 
 /** Starts real applications with the properties {@code jangada-group.*}. */
 @Timeout(180)
@@ -173,6 +182,7 @@ class ListedStarterTest {
         }
 
         @Bean
+        @Deprecated
         Replicated.Builder<Total> total() {
             return Replicated.builder(Total::new).commands(Increase.class);
         }
@@ -196,6 +206,72 @@ class ListedStarterTest {
                 assertThat(List.of(next.getAsLong(), next.getAsLong())).containsExactly(2 * run - 1, 2 * run);
                 applied = node.status().appliedIndex();
                 assertThat(running.containsBean("jangadaHealthIndicator")).isTrue();
+            }
+        }
+    }
+
+    @EnableAutoConfiguration
+    static final class Teller {
+        final BlockingQueue<Booked> events = new LinkedBlockingQueue<>();
+        final BlockingQueue<String> changes = new LinkedBlockingQueue<>();
+
+        static final class Bank {
+            final Map<String, Long> accounts = new Table<>();
+        }
+
+        record Booked(long balance) {}
+
+        record Book(long cents) implements Command<Bank, Long> {
+            @Override
+            public Long applyTo(Bank bank, CommandContext context) {
+                long balance = bank.accounts.merge("ana", cents, Long::sum);
+                context.emit(new Booked(balance));
+                if (balance < 0) {
+                    throw new IllegalArgumentException("overdrawn");
+                }
+                return balance;
+            }
+        }
+
+        @Bean
+        Replicated.Builder<Bank> bank(ApplicationEventPublisher publisher) {
+            return Replicated.transactional(Bank::new)
+                    .commands(Book.class)
+                    .onEvent(Booked.class, (id, event) -> publisher.publishEvent(event))
+                    .onRowChange(bank -> bank.accounts, (name, balance) -> changes.add(name + "=" + balance));
+        }
+
+        /** Emits an event before Spring has registered its listeners. */
+        @Bean
+        LongUnaryOperator book(Replicated<Bank> bank) {
+            bank.execute(new Book(5)).join();
+            return cents -> bank.execute(new Book(cents)).join();
+        }
+
+        @EventListener
+        void onBooked(Booked event) {
+            events.add(event);
+        }
+    }
+
+    @Test
+    void aTransactionalObjectKeepsItsTablesAndPublishesItsEvents() throws InterruptedException {
+        for (long before : List.of(0L, 6L)) {
+            try (var running = application(Teller.class, first, first).run("--jangada-coordination.enabled=false")) {
+                Teller teller = running.getBean(Teller.class);
+                LongUnaryOperator book = running.getBean(LongUnaryOperator.class);
+                assertThatThrownBy(() -> book.applyAsLong(-100)).hasCauseInstanceOf(CommandFailedException.class);
+                assertThat(book.applyAsLong(1)).isEqualTo(before + 6);
+                assertThat(List.of(teller.events.take(), teller.events.take()))
+                        .containsExactly(new Teller.Booked(before + 5), new Teller.Booked(before + 6));
+                String change;
+                do {
+                    change = teller.changes.take();
+                } while (!change.equals("ana=" + (before + 6)));
+                HealthIndicator health = running.getBean("jangadaHealthIndicator", HealthIndicator.class);
+                while (!requireNonNull(health.health()).getStatus().equals(Status.UP)) {
+                    Thread.sleep(5);
+                }
             }
         }
     }
