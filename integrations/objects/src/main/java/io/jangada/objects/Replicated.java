@@ -7,13 +7,13 @@ import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
+import io.jangada.objects.outcome.BackupConversion;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.ModeCheck;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.objects.outcome.TransactionRunner;
 import io.jangada.remote.RemoteServer;
-import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
@@ -24,20 +24,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -63,28 +53,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All methods are thread-safe. Futures complete on a small pool of threads, so a dependent action never blocks the
  * node. They fail with a {@link CommandFailedException}, a {@link ResultLostException} or an
- * {@link io.jangada.api.error.RaftException}. Those threads and the listeners have the context class loader of the
- * thread that has started the member.
+ * {@link io.jangada.api.error.RaftException}. Those threads, the listeners, and transactional commands and queries have
+ * the context class loader of the thread that has started the member.
  *
  * @param <S> the state
  */
 public final class Replicated<S> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
-    private static final int MIN_CALLBACK_THREADS = 4;
-    private static final int LISTENER_WAIT_SECONDS = 3;
-    private static final int SNAPSHOT_WAIT_SECONDS = 15;
 
+    private final RunningObject<S> running;
     private final ObjectMode<S> member;
-    private final ExecutorService threads;
-    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    private final ForkJoinPool callbacks = new ForkJoinPool(
-            Math.max(MIN_CALLBACK_THREADS, Runtime.getRuntime().availableProcessors()),
-            pool -> withLoader(loader, ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool)),
-            null,
-            true);
-    private final Thread atExit = new Thread(this::takeLastSnapshot, "jangada-last-snapshot");
-    private final AtomicBoolean closed = new AtomicBoolean();
-    private volatile @Nullable RemoteServer server;
 
     /**
      * An event that the listener has not accepted yet.
@@ -94,9 +72,9 @@ public final class Replicated<S> implements AutoCloseable {
      */
     public record PendingEvent(long id, String type, String json) {}
 
-    private Replicated(ObjectMode<S> member, ExecutorService threads) {
-        this.member = member;
-        this.threads = threads;
+    private Replicated(RunningObject<S> running) {
+        this.running = running;
+        this.member = running.member;
     }
 
     /**
@@ -113,7 +91,10 @@ public final class Replicated<S> implements AutoCloseable {
      * Returns a builder for an object whose commands run on all members.
      *
      * @param initialState returns a new, equal object in each call and on all members
+     * @deprecated a command that throws or is not deterministic can damage the state. Use {@link #transactional}, and
+     *     move the data with {@link Builder#convertBackup}
      */
+    @Deprecated(since = "0.7.0")
     public static <S> Builder<S> builder(Supplier<? extends S> initialState) {
         return new Builder<>(requireNonNull(initialState, "initialState"), false);
     }
@@ -124,7 +105,7 @@ public final class Replicated<S> implements AutoCloseable {
      * together can take effect in any order.
      */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
-        return member.execute(requireNonNull(command, "command"), this::complete);
+        return member.execute(requireNonNull(command, "command"), running::complete);
     }
 
     /** Returns a copy of the result of a query. It includes every command that had completed before, on any member. */
@@ -134,7 +115,7 @@ public final class Replicated<S> implements AutoCloseable {
 
     /** Runs a query, as {@link #read(Query)} does, with another consistency. */
     public <R extends @Nullable Object> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {
-        return member.read(level, requireNonNull(query, "query"), this::complete);
+        return member.read(level, requireNonNull(query, "query"), running::complete);
     }
 
     /** Returns the node, for its status, metrics and backups. */
@@ -149,7 +130,7 @@ public final class Replicated<S> implements AutoCloseable {
      * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}
      */
     public CompletableFuture<List<PendingEvent>> pendingEvents(int limit) {
-        return transactionalMember().pendingEvents(limit, this::complete);
+        return transactionalMember().pendingEvents(limit, running::complete);
     }
 
     /**
@@ -158,7 +139,7 @@ public final class Replicated<S> implements AutoCloseable {
      * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}
      */
     public CompletableFuture<Boolean> dropEvent(long id) {
-        return transactionalMember().dropEvent(id, this::complete);
+        return transactionalMember().dropEvent(id, running::complete);
     }
 
     private TransactionalMember<S> transactionalMember() {
@@ -172,29 +153,6 @@ public final class Replicated<S> implements AutoCloseable {
         }
     }
 
-    private static ThreadFactory daemons(String name) {
-        ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return withLoader(loader, thread);
-        };
-    }
-
-    /** A thread of a pool has the system class loader or an inherited one, which may not find the application. */
-    private static <T extends Thread> T withLoader(@Nullable ClassLoader loader, T thread) {
-        thread.setContextClassLoader(loader);
-        return thread;
-    }
-
-    private void complete(Runnable task) {
-        try {
-            callbacks.execute(task);
-        } catch (RejectedExecutionException e) {
-            task.run(); // Calls also end after close().
-        }
-    }
-
     /**
      * Stops this member, as {@link RaftNode#close} does. It first waits up to 3 seconds for the listener, and up to 15
      * for a snapshot, so that the next release does not apply the commands of this one again. A JVM that ends without
@@ -202,44 +160,7 @@ public final class Replicated<S> implements AutoCloseable {
      */
     @Override
     public void close() {
-        member.requireOutside();
-        if (closed.compareAndSet(false, true)) {
-            Optional.ofNullable(server).ifPresent(RemoteServer::close);
-            await("removing the delivered events", member.stopDelivery(), LISTENER_WAIT_SECONDS);
-            member.closeSessions();
-            takeLastSnapshot();
-            try {
-                Runtime.getRuntime().removeShutdownHook(atExit);
-            } catch (IllegalStateException e) {
-                // The JVM is already ending.
-            }
-        }
-        try {
-            member.node().close();
-        } finally {
-            member.nodeClosed();
-            threads.shutdownNow();
-            callbacks.shutdown();
-        }
-    }
-
-    private void takeLastSnapshot() {
-        if (member.needsSnapshot() && member.node().status().failure() == null) {
-            await("a snapshot", member.node().takeSnapshot(), SNAPSHOT_WAIT_SECONDS);
-        }
-    }
-
-    private static void await(String step, Future<?> done, int seconds) {
-        try {
-            done.get(seconds, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn(
-                    "The member closes without {}: {}",
-                    step,
-                    Objects.requireNonNullElse(e.getMessage(), "it takes too long"));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        running.close();
     }
 
     /**
@@ -407,21 +328,29 @@ public final class Replicated<S> implements AutoCloseable {
          * @throws IllegalArgumentException if a class cannot be stored. The message has the path of the field
          */
         public Replicated<S> start() throws IOException {
-            Replicated<S> started = transactional ? startTransactional() : startDeterministic();
-            try {
-                if (clientAddress != null) {
-                    RemoteServer.Builder<?> server =
-                            RemoteServer.builder(started.member.nodeForClients(), ResultCodec.BYTES);
-                    serverSettings.accept(server);
-                    started.server = server.queries(started.member::query).start(clientAddress);
-                }
-                started.member.start();
-                Runtime.getRuntime().addShutdownHook(started.atExit);
-                return started;
-            } catch (IOException | RuntimeException e) {
-                started.close();
-                throw e;
-            }
+            RunningObject<S> running = transactional ? startTransactional() : startDeterministic();
+            running.start(clientAddress, serverSettings);
+            return new Replicated<>(running);
+        }
+
+        /**
+         * Converts a backup of the deprecated mode to one for these classes, from which a new group can start with
+         * {@link Jangada#initialState}. It keeps the undelivered events with their ids, and starts no member. It never
+         * replaces or deletes a file, and leaves no partial one under the name {@code converted}.
+         *
+         * @param backup the output of {@link RaftNode#exportSnapshot} for an object from {@link Replicated#builder}
+         * @param converted the new file. It may exist if it has the same content
+         * @throws IOException if a file cannot be used, or if the data does not fit these classes
+         * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}
+         */
+        public void convertBackup(Path backup, Path converted) throws IOException {
+            requireTransactional(transactional);
+            TransactionalModel<S> model = setup().model();
+            BackupConversion.run(
+                    requireNonNull(backup, "backup"),
+                    requireNonNull(converted, "converted"),
+                    model::dataOfFormatOne,
+                    model::eventOf);
         }
 
         private RaftNode<SessionReply<byte[]>> startNode(StateMachine<SessionReply<byte[]>> machine, ModeCheck mode)
@@ -431,10 +360,10 @@ public final class Replicated<S> implements AutoCloseable {
             return mode.checked(node.start());
         }
 
-        private Replicated<S> startDeterministic() throws IOException {
+        private RunningObject<S> startDeterministic() throws IOException {
             ObjectMachine<S> machine = new ObjectMachine<>(model());
             machine.model.jdkDataWarning().ifPresent(LOG::warn);
-            ExecutorService listenerThread = Executors.newSingleThreadExecutor(daemons("jangada-events"));
+            ExecutorService listenerThread = Executors.newSingleThreadExecutor(Surroundings.daemons("jangada-events"));
             ObjectMember<S> member = new ObjectMember<>(
                     startNode(machine.sessions, machine.mode),
                     machine,
@@ -443,14 +372,14 @@ public final class Replicated<S> implements AutoCloseable {
                     listeners,
                     listenerThread);
             member.delivery.permitted = delivers;
-            return new Replicated<>(member, listenerThread);
+            return new RunningObject<>(member, listenerThread);
         }
 
-        private Replicated<S> startTransactional() throws IOException {
+        private RunningObject<S> startTransactional() throws IOException {
             TransactionalMember.Setup<S> setup = setup();
             OutcomeMachine machine = new OutcomeMachine();
             ExecutorService threads = Surroundings.newThreads();
-            return new Replicated<>(
+            return new RunningObject<>(
                     new TransactionalMember<>(
                             startNode(machine, machine.mode), machine, setup, Surroundings.on(threads)),
                     threads);
@@ -480,17 +409,30 @@ public final class Replicated<S> implements AutoCloseable {
          * <pre>{@code
          * StateMachineSimulator.of(builder::testMachine, random -> builder.encode(new Deposit("ana", 5))).run();
          * }</pre>
+         *
+         * @deprecated serves only {@link Replicated#builder}. Test a transactional command on a new state
          */
+        @Deprecated(since = "0.7.0")
         public StateMachine<byte[]> testMachine() {
             return new SimulatedObject<>(model());
         }
 
-        /** Returns the bytes of a command for a {@link #testMachine}. */
+        /**
+         * Returns the bytes of a command for a {@link #testMachine}.
+         *
+         * @deprecated serves only {@link Replicated#builder}. Use {@link Replicated#execute}
+         */
+        @Deprecated(since = "0.7.0")
         public byte[] encode(Command<? super S, ?> command) {
             return codec.encode(requireNonNull(command, "command"));
         }
 
-        /** Returns the state of a {@link #testMachine}, for invariants. */
+        /**
+         * Returns the state of a {@link #testMachine}, for invariants.
+         *
+         * @deprecated serves only {@link Replicated#builder}. Use {@link Replicated#read}
+         */
+        @Deprecated(since = "0.7.0")
         public S stateOf(StateMachine<byte[]> testMachine) {
             return ((SimulatedObject<S>) testMachine).machine.state;
         }

@@ -6,6 +6,7 @@ import io.jangada.api.error.CommandRejectedException;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.FormatOneState;
 import io.jangada.objects.json.JsonOut;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.json.UnstorableException;
@@ -102,6 +103,11 @@ final class TransactionalModel<S> {
     TableSet dataOf(S filled) {
         return TableSet.EMPTY.with(
                 new WorkingCopy<>(state, () -> filled, new UserCall(TableSet.EMPTY, 0), true).changes(false));
+    }
+
+    /** Returns the stored form of a state that the deprecated mode has written. */
+    TableSet dataOfFormatOne(byte[] json) {
+        return dataOf((S) FormatOneState.read(state, json));
     }
 
     /** Sends a request in a frame, and completes its future on the executor. */
@@ -204,7 +210,7 @@ final class TransactionalModel<S> {
         };
     }
 
-    private Object eventOf(byte[] bytes) {
+    Object eventOf(byte[] bytes) {
         return requireNonNull(
                 new BindingScope(BindingScope.Use.RESULT).readPart(events, BindingScope.parse(bytes, 0), ""));
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * snapshot.
  */
 @Timeout(120)
+@Deprecated
 final class ChangedCodeTest {
     static final class Till {
         long cents;

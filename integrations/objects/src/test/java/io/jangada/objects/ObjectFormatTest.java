@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 /** Stored bytes, and releases that do not fit them. */
+@Deprecated
 final class ObjectFormatTest {
     private static final String SCHEMA = """
             Order.at: Instant

@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** States that would come back different are refused at the start, with their path. */
+@Deprecated
 final class RefusedStateTest {
     record Maps(Map<String, Set<String>> tags) {}
 

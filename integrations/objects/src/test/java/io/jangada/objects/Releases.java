@@ -3,6 +3,7 @@ package io.jangada.objects;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Three releases of one shop. The second and the branch both extend the first. */
@@ -118,9 +119,7 @@ final class Releases {
     }
 
     static Replicated.Builder<First.Shop> first() {
-        return Replicated.builder(First.Shop::new)
-                .commands(First.Place.class)
-                .onEvent(First.Order.class, (id, event) -> {});
+        return builder(First.Shop::new).commands(First.Place.class).onEvent(First.Order.class, (id, event) -> {});
     }
 
     static Replicated.Builder<First.Shop> branch() {
@@ -128,9 +127,15 @@ final class Releases {
     }
 
     static Replicated.Builder<Second.Shop> second() {
-        return Replicated.builder(Second.Shop::new)
+        return builder(Second.Shop::new)
                 .commands(Second.Buy.class, Second.Gift.class)
                 .onEvent(Second.Order.class, (id, event) -> {})
                 .onEvent(Second.Counted.class, (id, event) -> {});
+    }
+
+    /** The compiler accepts a deprecated call in a deprecated method, and a call of that method in the same class. */
+    @Deprecated
+    private static <S> Replicated.Builder<S> builder(Supplier<S> state) {
+        return Replicated.builder(state);
     }
 }

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real member with a remote client. */
 @Timeout(120)
+@Deprecated
 final class ReplicatedTest {
     private static final int MEBIBYTE = 1 << 20;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Prints for how long a snapshot pauses the commands, for docs/performance.md. */
 @Tag("long")
+@Deprecated
 final class SnapshotPauseTest {
     record Order(String customer, long cents, Instant placed) {}
 

@@ -37,6 +37,7 @@ final class ObjectNode implements BenchedNode {
 
     private final Replicated<Tally> object;
 
+    @Deprecated // It can start the deprecated mode.
     private ObjectNode(int self, Path folder, List<Integer> ports) throws IOException {
         object = Replicated.builder(Tally::new)
                 .commands(Count.class)

@@ -236,11 +236,15 @@ public abstract class Binding {
         public final TableKey keys;
         public final Binding rows;
 
-        OfTable(String name, Field field, TableKey keys, Binding rows) {
+        /** Reads a key of the deprecated mode. */
+        final Binding keysAsJson;
+
+        OfTable(String name, Field field, TableKey keys, Binding keysAsJson, Binding rows) {
             super(field.getType());
             this.name = name;
             this.field = field;
             this.keys = keys;
+            this.keysAsJson = keysAsJson;
             this.rows = rows;
         }
 

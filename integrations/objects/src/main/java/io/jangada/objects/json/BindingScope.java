@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * is written twice, and keeps the fields that this release does not know. Not thread-safe.
  */
 public final class BindingScope {
-    private static final ObjectMapper TREES = new ObjectMapper();
+    static final ObjectMapper TREES = new ObjectMapper();
 
     /** The rules for values. */
     public enum Use {
@@ -29,7 +29,9 @@ public final class BindingScope {
         /** Refuses unknown fields unless they are empty. An absent field is empty. */
         COMMAND,
         /** Skips unknown fields, and accepts shared objects and any collection. Also for events. */
-        RESULT
+        RESULT,
+        /** Reads a state of the deprecated mode. Refuses unknown fields unless they are empty, and shared objects. */
+        CONVERSION
     }
 
     /** The fields of one stored object that its class lacks. */
@@ -107,6 +109,7 @@ public final class BindingScope {
             if (++depth > JsonOut.MAX_DEPTH) {
                 throw JsonOut.tooDeep();
             }
+            requireNoReference(binding, value);
             binding.require(!value.isNull() || !binding.type.isPrimitive());
             return value.isNull() ? null : binding.read(value, this);
         } catch (UnstorableException e) {
@@ -116,6 +119,13 @@ public final class BindingScope {
                     .in(path);
         } finally {
             depth--;
+        }
+    }
+
+    /** Fails at the number with which the deprecated mode refers to an earlier mutable object. */
+    void requireNoReference(Binding binding, JsonNode value) {
+        if (use == Use.CONVERSION && value.isInt() && !(binding instanceof Binding.OfScalar)) {
+            throw FormatOneState.shared();
         }
     }
 

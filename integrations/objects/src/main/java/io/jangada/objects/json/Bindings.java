@@ -86,8 +86,8 @@ public final class Bindings {
                     return declared(declared, path);
                 }
                 Binding rows = at(path, () -> declared(argument(declared, Map.class, 1), path));
-                TableKey keys = keyOf(argument(declared, Map.class, 0).getRawClass());
-                tables.add(new Binding.OfTable(nameOf(field), field, keys, rows));
+                JavaType key = argument(declared, Map.class, 0);
+                tables.add(new Binding.OfTable(nameOf(field), field, keyOf(key.getRawClass()), exact(key, path), rows));
                 return tables.get(tables.size() - 1);
             });
             return fields;

@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The time, the threads and the random numbers of a member. A simulation replaces them.
@@ -26,14 +27,29 @@ public record Surroundings(SessionClock clock, Executor threads, Supplier<Random
 
     /** Returns threads that start on demand, with the context class loader of the caller. They drop late tasks. */
     public static ExecutorService newThreads() {
-        ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        ThreadFactory factory = task -> {
-            Thread thread = new Thread(task, "jangada-objects");
-            thread.setDaemon(true);
-            thread.setContextClassLoader(loader);
-            return thread;
-        };
         return new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), factory, (task, pool) -> {});
+                0,
+                Integer.MAX_VALUE,
+                10,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                daemons("jangada-objects"),
+                (task, pool) -> {});
+    }
+
+    /** Returns a factory of daemon threads with the context class loader of the caller. */
+    public static ThreadFactory daemons(String name) {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return withLoader(loader, thread);
+        };
+    }
+
+    /** Sets the context class loader of a thread. Its inherited one may not find the application. */
+    public static <T extends Thread> T withLoader(@Nullable ClassLoader loader, T thread) {
+        thread.setContextClassLoader(loader);
+        return thread;
     }
 }

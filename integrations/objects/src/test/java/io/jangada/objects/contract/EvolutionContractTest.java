@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of {@code docs/library/objects/evolution.md}. Stored names let two releases share a JVM. */
+/** The promises of {@code docs/library/objects/deprecated-mode.md}. Stored names let two releases share a JVM. */
 @Timeout(180)
+@Deprecated
 final class EvolutionContractTest {
     static final class Bank {
         long cents;

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of {@code docs/library/objects/README.md}. */
+/** The promises of {@code docs/library/objects/deprecated-mode.md}. */
 @Timeout(180)
+@Deprecated
 final class ObjectsContractTest {
     static final class Diary {
         final List<String> lines = new ArrayList<>();

@@ -35,8 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of {@code docs/library/objects/types.md}. */
+/** The promises of {@code docs/library/objects/deprecated-mode.md}. */
 @Timeout(180)
+@Deprecated
 final class TypesContractTest {
     enum Color {
         RED,

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.LocalNetwork;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
+import io.jangada.objects.Query;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.ReplicatedClient;
+import io.jangada.objects.Table;
 import io.jangada.ports.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +49,7 @@ final class ContextClassLoaderTest {
     }
 
     @Test
+    @Deprecated
     void eachApplicationKeepsItsLoader(@TempDir Path folder) throws Exception {
         ClassLoader outer = Thread.currentThread().getContextClassLoader();
         // The second application meets the shared threads that the first has started.
@@ -71,6 +76,74 @@ final class ContextClassLoaderTest {
                                 loaderOfCallback(client.execute(new Place())),
                                 ofListener.get()))
                         .containsOnly(application);
+            } finally {
+                Thread.currentThread().setContextClassLoader(outer);
+            }
+        }
+    }
+
+    static final class Diary {
+        final Map<String, String> loaders = new Table<>();
+    }
+
+    /** Stores the name of its class loader. The first one also schedules a command and emits an event. */
+    record Note(String place) implements Command<Diary, Boolean> {
+        @Override
+        public Boolean applyTo(Diary diary, CommandContext context) {
+            diary.loaders.put(place, loaderName());
+            if (place.equals("command")) {
+                context.schedule("later", context.now(), new Note("scheduled command"));
+                context.emit(this);
+                return awaitCallback();
+            }
+            return true;
+        }
+    }
+
+    record Ask() implements Query<Diary, String> {
+        @Override
+        public String readFrom(Diary diary) {
+            return loaderName();
+        }
+    }
+
+    private static String loaderName() {
+        return String.valueOf(Thread.currentThread().getContextClassLoader().getName());
+    }
+
+    @Test
+    void allCodeOfATransactionalObjectHasTheLoader(@TempDir Path folder) throws Exception {
+        ClassLoader outer = Thread.currentThread().getContextClassLoader();
+        for (String name : List.of("first", "second")) {
+            Map<String, String> seen = new ConcurrentHashMap<>();
+            String address = "127.0.0.1:" + FreePorts.next();
+            Thread.currentThread().setContextClassLoader(new ClassLoader(name, outer) {});
+            try (Replicated<Diary> diary = Replicated.transactional(Diary::new)
+                            .commands(Note.class)
+                            .queries(Ask.class)
+                            .onEvent(Note.class, (id, event) -> seen.put("onEvent", loaderName()))
+                            .onChange(state -> seen.put("onChange", loaderName()))
+                            .onRowChange(state -> state.loaders, (place, loader) -> {
+                                seen.put(place, String.valueOf(loader));
+                                seen.put("onRowChange", loaderName());
+                            })
+                            .directory(folder.resolve(name))
+                            .node(node -> node.self(1, "127.0.0.1:10001").network(new LocalNetwork()))
+                            .serve(address)
+                            .start();
+                    ReplicatedClient<Diary> client = ReplicatedClient.start(List.of(address))) {
+                Thread.currentThread().setContextClassLoader(outer);
+                seen.put(
+                        "callback",
+                        loaderOfCallback(diary.execute(new Note("command"))).getName());
+                seen.put("query", diary.read(new Ask()).get());
+                seen.put("remote query", client.read(new Ask()).get());
+                while (seen.size() < 8) {
+                    Thread.sleep(5);
+                }
+                assertThat(seen)
+                        .allSatisfy(
+                                (place, loader) -> assertThat(loader).as(place).isEqualTo(name));
             } finally {
                 Thread.currentThread().setContextClassLoader(outer);
             }

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A state that fits the heap as objects stops neither commands nor upgrades, whatever the size of its JSON. */
 @Timeout(120)
+@Deprecated
 final class LargeStateTest {
     /** The number of letters that can be created before the heap seems full. */
     private static final AtomicLong FREE_LETTERS = new AtomicLong(Long.MAX_VALUE);

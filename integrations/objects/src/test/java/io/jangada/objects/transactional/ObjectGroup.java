@@ -95,8 +95,12 @@ final class ObjectGroup implements AutoCloseable {
         }
     }
 
+    void stopAll() {
+        List.copyOf(members.keySet()).forEach(this::stop);
+    }
+
     @Override
     public void close() {
-        List.copyOf(members.keySet()).forEach(this::stop);
+        stopAll();
     }
 }

@@ -478,6 +478,7 @@ final class TransactionTest {
     }
 
     @Test
+    @Deprecated
     void eachModeRefusesTheFolderOfTheOther() throws IOException {
         one.start(0, Replicated.builder(Counter::new).commands(Add.class))
                 .execute(new Add())
