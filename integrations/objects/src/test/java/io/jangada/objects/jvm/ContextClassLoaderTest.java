@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,33 +113,45 @@ final class ContextClassLoaderTest {
         return String.valueOf(Thread.currentThread().getContextClassLoader().getName());
     }
 
+    /** The threads of the node have another loader, so a thread that they start cannot inherit the right one. */
     @Test
     void allCodeOfATransactionalObjectHasTheLoader(@TempDir Path folder) throws Exception {
         ClassLoader outer = Thread.currentThread().getContextClassLoader();
+        ExecutorService ofNode = Executors.newCachedThreadPool(task -> {
+            Thread thread = new Thread(task);
+            thread.setDaemon(true);
+            thread.setContextClassLoader(outer);
+            return thread;
+        });
         for (String name : List.of("first", "second")) {
             Map<String, String> seen = new ConcurrentHashMap<>();
+            CompletableFuture<Boolean> end = new CompletableFuture<>();
             String address = "127.0.0.1:" + FreePorts.next();
             Thread.currentThread().setContextClassLoader(new ClassLoader(name, outer) {});
             try (Replicated<Diary> diary = Replicated.transactional(Diary::new)
                             .commands(Note.class)
                             .queries(Ask.class)
                             .onEvent(Note.class, (id, event) -> seen.put("onEvent", loaderName()))
-                            .onChange(state -> seen.put("onChange", loaderName()))
+                            .onChange(state -> {
+                                seen.put("onChange", loaderName());
+                                end.join(); // Keeps this thread, which the application has started, from other tasks.
+                            })
                             .onRowChange(state -> state.loaders, (place, loader) -> {
                                 seen.put(place, String.valueOf(loader));
                                 seen.put("onRowChange", loaderName());
                             })
                             .directory(folder.resolve(name))
-                            .node(node -> node.self(1, "127.0.0.1:10001").network(new LocalNetwork()))
+                            .node(node -> node.self(1, "127.0.0.1:10001")
+                                    .network(new LocalNetwork())
+                                    .executor(ofNode))
                             .serve(address)
                             .start();
                     ReplicatedClient<Diary> client = ReplicatedClient.start(List.of(address))) {
                 Thread.currentThread().setContextClassLoader(outer);
-                seen.put(
-                        "callback",
-                        loaderOfCallback(diary.execute(new Note("command"))).getName());
+                CompletableFuture<Boolean> blocked = diary.execute(new Note("command"));
                 seen.put("query", diary.read(new Ask()).get());
                 seen.put("remote query", client.read(new Ask()).get());
+                seen.put("callback", loaderOfCallback(blocked).getName());
                 while (seen.size() < 8) {
                     Thread.sleep(5);
                 }
@@ -145,8 +159,10 @@ final class ContextClassLoaderTest {
                         .allSatisfy(
                                 (place, loader) -> assertThat(loader).as(place).isEqualTo(name));
             } finally {
+                end.complete(true);
                 Thread.currentThread().setContextClassLoader(outer);
             }
         }
+        ofNode.shutdown();
     }
 }
