@@ -93,7 +93,7 @@ final class RollbackTest {
             final Map<String, Stock> stock = new Table<>();
             final Map<String, String> settings = new Table<>();
             long sold;
-            String owner = "nobody";
+            String owner = "unowned";
 
             Shop() {
                 settings.put("currency", "EUR");
@@ -185,7 +185,7 @@ final class RollbackTest {
         Replicated<Two.Shop> newer = group.start(0, two());
         assertThat(newer.read(shop -> List.of(requireNonNull(shop.orders.get(1L)).channel, shop.owner, shop.settings))
                         .join())
-                .containsExactly("web", "nobody", Map.of("currency", "EUR"));
+                .containsExactly("web", "unowned", Map.of("currency", "EUR"));
         assertThat(newer.execute(new Two.Buy(1, "gift")).join()).isEqualTo(2);
 
         Replicated<One.Shop> older = group.start(0, one());

@@ -60,7 +60,8 @@ enum HouseModule {
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
             case ADMIN -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
             case ROCKSDB -> EnumSet.of(CORE, API, STORAGE, SESSION);
-            case COORDINATION, OBJECTS -> EnumSet.of(CORE, API, SESSION, BUNDLE, REMOTE);
+            case COORDINATION -> EnumSet.of(CORE, API, SESSION, BUNDLE, REMOTE);
+            case OBJECTS -> EnumSet.of(CORE, API, STORAGE, SESSION, BUNDLE, REMOTE);
             case SPRING ->
                 EnumSet.of(
                         CORE,
