@@ -35,7 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class SessionChecks implements SessionListener {
     private static final Logger LOG = LoggerFactory.getLogger(SessionChecks.class);
 
-    /** Whether the data belongs to a group with sessions. It matters only if the state machine has sessions. */
+    /**
+     * The answer to whether the data belongs to a group with sessions. It matters only if the state machine has
+     * sessions.
+     */
     private enum Verdict {
         /** No applied command shows it yet. Proposals wait until this node has caught up. */
         UNKNOWN,

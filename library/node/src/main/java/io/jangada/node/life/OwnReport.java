@@ -9,7 +9,7 @@ import io.jangada.node.bootstrap.InstanceReport;
 import io.jangada.node.bootstrap.InstanceSettings;
 import io.jangada.node.bootstrap.InstanceSetup;
 
-/** What this instance tells other instances about itself. Only for the thread of the loop. */
+/** The report that this instance gives to other instances. Only for the thread of the loop. */
 public final class OwnReport {
 
     private final InstanceSetup setup;

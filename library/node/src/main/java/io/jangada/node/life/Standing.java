@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node is at the moment: its state in the life cycle, what that permits, its failure, and the status that shows
- * all this. Only for the thread of the loop, except for the methods that are marked as thread-safe.
+ * The state of a node in its life cycle, the permissions of that state, its failure, and the status that shows them.
+ * Only for the thread of the loop, except for the methods that are marked as thread-safe.
  */
 public final class Standing {
 
