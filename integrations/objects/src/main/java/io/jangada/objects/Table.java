@@ -6,14 +6,18 @@ import io.jangada.objects.json.Shapes;
 import io.jangada.objects.json.TableKey;
 import io.jangada.objects.outcome.KeySetView;
 import io.jangada.objects.outcome.TableRows;
+import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.NoSuchElementException;
 import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  *       by their components, and all others in their natural order.
  *   <li>Keys and values must not be null.
  *   <li>An iterator continues after any change of the table. The range of a view is narrowed to that of its parent.
- *   <li>A table also works without a group, as in a unit test. It is not thread-safe.
+ *   <li>A table also works without a group, as in a unit test.
+ *   <li>As with a {@code TreeMap}, several threads may read a table while no thread adds or removes a row.
  * </ul>
  *
  * @param <K> the key
@@ -328,8 +333,38 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
             }
 
             @Override
+            public Spliterator<Entry<K, V>> spliterator() {
+                return Spliterators.spliterator(this, Spliterator.ORDERED);
+            }
+
+            @Override
             public int size() {
                 return Table.this.size();
+            }
+        };
+    }
+
+    @Override
+    public Collection<V> values() {
+        return new AbstractCollection<>() {
+            @Override
+            public Iterator<V> iterator() {
+                return cursor(stored -> (V) requireNonNull(rows.get(stored)));
+            }
+
+            @Override
+            public Spliterator<V> spliterator() {
+                return Spliterators.spliterator(this, Spliterator.ORDERED);
+            }
+
+            @Override
+            public int size() {
+                return Table.this.size();
+            }
+
+            @Override
+            public void clear() {
+                Table.this.clear();
             }
         };
     }

@@ -72,6 +72,7 @@ final class TransactionalMember<S> implements ObjectMode<S> {
                     machine,
                     (request, call, nowMillis) -> setup.model.run(request, call, nowMillis, surroundings.random()),
                     setup.bounds,
+                    setup.options.deadline(),
                     surroundings);
             runner = started;
             term.ended().thenRun(() -> runner = null);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -224,11 +225,18 @@ final class TransactionalModel<S> {
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "The function of onRowChange returns no table. Return a field of the state that has a Table"));
+        Set<String> unstored = new TreeSet<>();
         return difference -> {
             TableRows rows = ((Table<?, ?>) requireNonNull(table.in(copyOf(new UserCall(difference.current, 0))))).rows;
-            difference.forEachKey(
-                    WorkingCopy.nameOf(table),
-                    key -> ChangeFeed.call(() -> listener.accept((K) rows.keyOf(key), (V) rows.get(key))));
+            Consumer<String> report =
+                    key -> ChangeFeed.call(() -> listener.accept((K) rows.keyOf(key), (V) rows.get(key)));
+            difference.forEachKey(WorkingCopy.nameOf(table), report);
+            // The rows of the constructor are in no difference until a command stores them, and it can remove some.
+            if (!unstored.equals(rows.touched.keySet())) {
+                unstored.addAll(rows.touched.keySet());
+                unstored.forEach(report);
+                unstored.retainAll(rows.touched.keySet());
+            }
         };
     }
 
@@ -262,7 +270,7 @@ final class TransactionalModel<S> {
         }
 
         @Override
-        public void emit(Object event) {
+        public synchronized void emit(Object event) {
             byte[] bytes = new BindingScope(BindingScope.Use.RESULT)
                     .write(events, requireNonNull(event, "event"), null, "", JsonOut.MAX_MESSAGE_BYTES);
             Object unused = eventOf(bytes); // An unreadable event would block all later ones.
@@ -271,7 +279,7 @@ final class TransactionalModel<S> {
         }
 
         @Override
-        public void schedule(String name, Instant time, Command<?, ?> command) {
+        public synchronized void schedule(String name, Instant time, Command<?, ?> command) {
             if (name.length() > MAX_TIMER_NAME_CHARS || time.isAfter(LATEST_TIMER)) {
                 throw new IllegalArgumentException("Cannot schedule a command for " + time + " with a name of "
                         + name.length() + " characters. Use a time before the year 10000, and at most "
@@ -286,7 +294,7 @@ final class TransactionalModel<S> {
         }
 
         @Override
-        public boolean cancel(String name) {
+        public synchronized boolean cancel(String name) {
             List<TableSet.Change> changes = TimerRows.cancel(timers, requireNonNull(name, "name"));
             change(changes);
             return !changes.isEmpty();

@@ -19,11 +19,14 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The private copy of the state for one command or query. It decodes the rows that the call uses. Not thread-safe. */
+/** The private copy of the state for one command or query. It decodes the rows that the threads of the call use. */
 final class WorkingCopy<S> {
     private static final int MAX_ROW_BYTES = 1 << 20;
-    private static final long MAX_USED_BYTES = 64 << 20;
     private static final long MAX_CHANGED_BYTES = 16 << 20;
+
+    /** Objects need about four times the memory of their JSON. */
+    private static final long MAX_USED_BYTES =
+            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /** Beyond this size, a command stores no row that it has only read in the form of another release. */
     private static final long MAX_CONVERTED_BYTES = 64 << 10;
@@ -65,7 +68,7 @@ final class WorkingCopy<S> {
     }
 
     /** Counts memory that the command retains, and ends a call that was abandoned. */
-    void charge(long bytes) {
+    synchronized void charge(long bytes) {
         usedBytes += bytes;
         if (call.isAbandoned()) {
             throw new UnstorableException("The call has exceeded its time limit. Do less in one call");
@@ -171,12 +174,14 @@ final class WorkingCopy<S> {
         public Object rowOf(String key, byte[] bytes) {
             JsonNode json = BindingScope.parse(bytes, 0);
             BindingScope reader = writes ? scope : new BindingScope(BindingScope.Use.RESULT);
-            int before = reader.objectsWithUnknownFields();
-            Object row = requireNonNull(reader.readPart(binding.rows, json, binding.field.getName() + "[]"));
-            if (reader.objectsWithUnknownFields() > before) {
-                extended.put(key, json);
+            synchronized (reader) {
+                int before = reader.objectsWithUnknownFields();
+                Object row = requireNonNull(reader.readPart(binding.rows, json, binding.field.getName() + "[]"));
+                if (reader.objectsWithUnknownFields() > before) {
+                    extended.put(key, json);
+                }
+                return row;
             }
-            return row;
         }
 
         @Override

@@ -182,6 +182,8 @@ public final class BindingScope {
                 TREES.writeTree(json(), field.getValue());
             }
         } else if (isNew) {
+            // The replacement of an object by another subtype is often a changed copy too.
+            created.add(kept == null ? owner : kept.owner);
             created.add(owner);
         }
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -90,7 +91,7 @@ final class ContainerBinding extends Binding {
         }
         String prefix = "";
         if (kind == null || (isEnumKind && !parts.get(0).type.isEnum())) {
-            kind = similarKind(value, traits, refilled || out.use == BindingScope.Use.RESULT);
+            kind = similarKind(value, traits, refilled, out.use == BindingScope.Use.RESULT);
             boolean freezes = kind == ContainerKind.SET || kind == ContainerKind.MAP;
             prefix = freezes && traits.immutable && out.use != BindingScope.Use.RESULT ? FROZEN : "";
         }
@@ -103,15 +104,19 @@ final class ContainerBinding extends Binding {
         out.json().writeEndArray();
     }
 
-    private ContainerKind similarKind(Object value, Traits traits, boolean acceptsAny) {
+    private ContainerKind similarKind(Object value, Traits traits, boolean refilled, boolean isResult) {
         ContainerKind tree = ContainerKind.treeFor(value);
         boolean hasAccessOrder = value.getClass() == ContainerKind.MAP.type;
         boolean compares = tree == null && ContainerKind.hasComparator(value);
-        if (!acceptsAny && (compares || hasAccessOrder || !traits.ordinary)) {
+        if (!refilled && !isResult && (compares || hasAccessOrder || !traits.ordinary)) {
             throw new UnstorableException("this " + value.getClass().getName() + " has an order or behaviour"
                     + " that is not"
                     + " stored. Create it in the initializer of a final field, in a class with a constructor without"
                     + " parameters. Or copy it into a collection of java.util without a comparator");
+        } else if (!refilled
+                && compares
+                && (value instanceof Queue || usual == ContainerKind.TREE_SET || usual == ContainerKind.TREE_MAP)) {
+            tree = treeWithOrderOf(value);
         }
         ContainerKind similar = usual;
         if (tree != null) {
@@ -124,6 +129,21 @@ final class ContainerBinding extends Binding {
             similar = ContainerKind.STREAM_LIST;
         }
         return fits(similar) ? similar : usual;
+    }
+
+    /** Returns the tree that restores the current order of a result without its comparator. */
+    private static ContainerKind treeWithOrderOf(Object value) {
+        List<Object> keys = new ArrayList<>(value instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) value);
+        if (!(value instanceof Queue) && keys.stream().allMatch(Comparable.class::isInstance)) {
+            TreeSet<Object> sorted = new TreeSet<>(keys);
+            if (keys.equals(List.copyOf(sorted))) {
+                return value instanceof Map ? ContainerKind.TREE_MAP : ContainerKind.TREE_SET;
+            } else if (keys.equals(List.copyOf(sorted.descendingSet()))) {
+                return value instanceof Map ? ContainerKind.REVERSE_MAP : ContainerKind.REVERSE_SET;
+            }
+        }
+        throw new UnstorableException("the copy of this " + value.getClass().getSimpleName()
+                + " would have another order. Use a List, or declare it as a Map or Set");
     }
 
     @Override

@@ -118,8 +118,13 @@ enum ContainerKind {
     }
 
     static boolean hasComparator(Object value) {
+        return orderOf(value) != null;
+    }
+
+    /** Returns the class of the comparator, or null for the natural order. */
+    static @Nullable Class<?> orderOf(Object value) {
         Object order = comparatorOf(value);
-        return order != null && !order.equals(Comparator.naturalOrder());
+        return order == null || order.equals(Comparator.naturalOrder()) ? null : order.getClass();
     }
 
     private static @Nullable Object comparatorOf(Object value) {

@@ -24,14 +24,18 @@ import org.jspecify.annotations.Nullable;
  * written only if its value differs from the initial one.
  */
 final class FieldsBinding extends Binding {
-    /** @param refilled the class of the collection that the initializer of this final field creates, or null */
+    /**
+     * @param refilled the class of the collection that the initializer of this final field creates, or null
+     * @param order the class of the comparator of that collection, or null
+     */
     private record Part(
             String name,
             String step,
             int position,
             Field field,
             Binding binding,
-            @Nullable Class<?> refilled) {}
+            @Nullable Class<?> refilled,
+            @Nullable Class<?> order) {}
 
     private final Map<String, Part> parts = new TreeMap<>();
     private final String name;
@@ -55,15 +59,18 @@ final class FieldsBinding extends Binding {
     void add(String stored, Field field, Binding binding) {
         boolean isFinal = Modifier.isFinal(field.getModifiers());
         Class<?> refilled = null;
+        Class<?> order = null;
         if (isFinal && !isRecord && factory.initializes && binding instanceof ContainerBinding) {
             Object initial = get(field, factory.initial());
             // A collection that two instances share belongs to a static field.
             if (initial != null && ContainerBinding.isRefillable(initial) && initial != get(field, factory.initial())) {
                 refilled = initial.getClass();
+                order = ContainerKind.orderOf(initial);
             }
         }
         mutable |= !isFinal;
-        Part other = parts.put(stored, new Part(stored, "." + field.getName(), parts.size(), field, binding, refilled));
+        Part other = parts.put(
+                stored, new Part(stored, "." + field.getName(), parts.size(), field, binding, refilled, order));
         if (other != null) {
             throw SchemaWalk.sameName(other.field, field);
         }
@@ -102,7 +109,11 @@ final class FieldsBinding extends Binding {
         for (Part part : parts.values()) {
             Object content = get(part.field, value);
             out.json().writeFieldName(part.name);
-            if (content != null && content.getClass() == part.refilled) {
+            if (content != null && part.refilled != null && ContainerKind.orderOf(content) != part.order) {
+                throw new UnstorableException("each copy would have the comparator that the constructor without"
+                                + " parameters sets. Remove final, or use the same comparator")
+                        .in(part.step);
+            } else if (content != null && content.getClass() == part.refilled) {
                 try {
                     ((ContainerBinding) part.binding).write(content, true, out);
                 } catch (UnstorableException e) {

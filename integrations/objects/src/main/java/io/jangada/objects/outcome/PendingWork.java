@@ -62,6 +62,15 @@ final class PendingWork {
                 "T" + key, 0, RowMap.numberOf(key), TimerRows.requestOf(row), name, TimerRows.plannedMillisOf(row));
     }
 
+    /**
+     * Returns how long this request has waited, or 0 for a timer. The latest request and the clock of the leader must
+     * both show that time, because either can be ahead.
+     */
+    long waitedMillis(ObjectVersion version, long clockMillis) {
+        long latestMillis = version.requests.last() / ObjectVersion.NUMBERS_PER_MILLI;
+        return number == 0 ? 0 : Math.min(latestMillis, clockMillis) - dueMillis;
+    }
+
     /** Returns the data for the command. A timer is removed first, so that its command can schedule it again. */
     TableSet input(TableSet data) {
         return number != 0 ? data : data.with(TimerRows.cancel(data, timer));

@@ -93,7 +93,7 @@ final class ReplyWaiters implements OutcomeMachine.Observer {
 
     private static void fail(Map<Long, Waiter> ended) {
         ended.forEach((number, waiter) -> waiter.reply.completeExceptionally(new OutcomeUnknownException(
-                "The command is in the log, but its outcome has not arrived. Read whether it took effect")));
+                "The command is in the log, and can still take effect. Repeat it only if it detects a repetition")));
     }
 
     private synchronized Map<Long, Waiter> remove(BiPredicate<Long, Waiter> condition) {

@@ -9,7 +9,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** The rows of one table and its views, by their stored keys. It decodes a row when it is used. Not thread-safe. */
+/**
+ * The rows of one table and its views, by their stored keys. It decodes a row when it is used. That makes a read a
+ * change, so the methods are synchronized for threads that only read, such as those of a parallel stream.
+ */
 public final class TableRows {
     /** Marks a row that exists only as an object. */
     private static final byte[] NOT_ENCODED = {};
@@ -41,7 +44,7 @@ public final class TableRows {
      *
      * @param keepsOwnRows whether the rows that an initializer has put are added to them
      */
-    public void attach(RowMap stored, Source from, boolean keepsOwnRows) {
+    public synchronized void attach(RowMap stored, Source from, boolean keepsOwnRows) {
         if (!keepsOwnRows) {
             touched.clear();
         }
@@ -52,7 +55,7 @@ public final class TableRows {
     }
 
     /** Returns the current keys. The values are meaningless. */
-    public TreePMap<String, byte[]> index() {
+    public synchronized TreePMap<String, byte[]> index() {
         charge(0);
         return index;
     }
@@ -63,12 +66,12 @@ public final class TableRows {
         }
     }
 
-    public Object keyOf(String stored) {
+    public synchronized Object keyOf(String stored) {
         Map.Entry<Object, Object> row = touched.get(stored);
         return row != null ? row.getKey() : requireNonNull(source).keyOf(stored);
     }
 
-    public @Nullable Object get(String stored) {
+    public synchronized @Nullable Object get(String stored) {
         byte[] bytes = index().get(stored);
         Map.Entry<Object, Object> row = touched.get(stored);
         if (row != null || bytes == null) {
@@ -83,7 +86,7 @@ public final class TableRows {
         return value;
     }
 
-    public void put(String stored, Object key, Object value) {
+    public synchronized void put(String stored, Object key, Object value) {
         charge(touched.containsKey(stored) ? 0 : RowMap.costOf(stored, NOT_ENCODED));
         touched.put(stored, Map.entry(key, value));
         if (!index.containsKey(stored)) {
@@ -92,7 +95,7 @@ public final class TableRows {
     }
 
     /** Removes a row without decoding it, and returns whether it existed. */
-    public boolean remove(String stored) {
+    public synchronized boolean remove(String stored) {
         if (!index().containsKey(stored)) {
             return false;
         }

@@ -58,6 +58,7 @@ public final class TransactionRunner {
     private final OutcomeMachine machine;
     private final Program program;
     private final Bounds bounds;
+    private final Duration deadline;
     private final Surroundings surroundings;
     private final InheritedWork inherited;
 
@@ -87,16 +88,19 @@ public final class TransactionRunner {
     /** The latest command that must not run again after a recovery. */
     private @Nullable Refusal refusal;
 
+    /** @param deadline the time after which a waiting request is rejected */
     public TransactionRunner(
             Leadership<SessionReply<byte[]>> leadership,
             OutcomeMachine machine,
             Program program,
             Bounds bounds,
+            Duration deadline,
             Surroundings surroundings) {
         this.leadership = leadership;
         this.machine = machine;
         this.program = program;
         this.bounds = bounds;
+        this.deadline = deadline;
         this.surroundings = surroundings;
         this.inherited =
                 new InheritedWork(machine.version(), surroundings.clock().epochMillis());
@@ -140,6 +144,10 @@ public final class TransactionRunner {
                 break;
             } else if (refusal != null && refusal.id.equals(work.id)) {
                 add(work, CommandEffect.rejected(refusal.reason), true);
+            } else if (work.waitedMillis(committed, clockMillis) > deadline.toMillis()) {
+                String reason = "The command has waited for more than " + deadline.toMillis()
+                        + " ms, and had no effect. Look for slow commands in the log of the leader, or send fewer";
+                add(work, CommandEffect.none(CommandEffect.reply(CommandEffect.OVERLOADED, reason)), false);
             } else if (inherited.wasRunning(work)) {
                 add(work, CommandEffect.rejected(InheritedWork.REASON), true);
             } else if (inherited.contains(work)

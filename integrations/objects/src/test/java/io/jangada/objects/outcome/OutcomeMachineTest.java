@@ -1,6 +1,7 @@
 package io.jangada.objects.outcome;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -144,5 +145,15 @@ final class OutcomeMachineTest {
     @Test
     void logOfTheOtherModeIsRefused() {
         assertThatThrownBy(() -> request(1, "1Sstate Bank")).hasMessageContaining("written with Replicated.builder");
+    }
+
+    @Test
+    void oneClockThatIsAheadDoesNotAgeARequest() {
+        ObjectVersion.Series requests = ObjectVersion.EMPTY.requests.plus(5_000_000, new byte[0]);
+        ObjectVersion version = ObjectVersion.EMPTY.withRequests(requests.plus(65_000_000, new byte[0]));
+        PendingWork first = requireNonNull(PendingWork.requestAfter(version, 0));
+
+        assertThat(first.waitedMillis(version, 5_001)).isEqualTo(1);
+        assertThat(first.waitedMillis(version, 900_000)).isEqualTo(60_000);
     }
 }

@@ -157,6 +157,45 @@ final class RollbackTest {
         }
     }
 
+    static final class Four {
+        sealed interface Payment {}
+
+        record Open(int cents) implements Payment {}
+
+        record Settled(int cents) implements Payment {}
+
+        static final class Till {
+            final Map<Integer, Payment> payments = new Table<>();
+        }
+
+        record Settle() implements Command<Till, Boolean> {
+            @Override
+            public Boolean applyTo(Till till, CommandContext context) {
+                till.payments.replaceAll((key, old) -> old instanceof Open open ? new Settled(open.cents) : old);
+                return true;
+            }
+        }
+    }
+
+    static final class Five {
+        sealed interface Payment {}
+
+        record Open(int cents, String voucher) implements Payment {}
+
+        record Settled(int cents, String voucher) implements Payment {}
+
+        static final class Till {
+            final Map<Integer, Payment> payments = new Table<>();
+        }
+
+        record Begin() implements Command<Till, Boolean> {
+            @Override
+            public Boolean applyTo(Till till, CommandContext context) {
+                return till.payments.put(1, new Open(5, "spring")) == null;
+            }
+        }
+    }
+
     private final ObjectGroup group;
     private final List<Two.Paid> paid = new CopyOnWriteArrayList<>();
 
@@ -253,6 +292,17 @@ final class RollbackTest {
 
         assertThat(newer.execute(new Sum()).join()).isEqualTo(1);
         assertThat(newer.execute(new Sum()).join()).isEqualTo(2);
+    }
+
+    @Test
+    void anotherSubtypeDoesNotReplaceAnObjectWithUnknownValues() throws IOException {
+        group.start(0, Replicated.transactional(Five.Till::new).commands(Five.Begin.class))
+                .execute(new Five.Begin())
+                .join();
+        Replicated<Four.Till> older =
+                group.start(0, Replicated.transactional(Four.Till::new).commands(Four.Settle.class));
+
+        assertThat(failureOf(older.execute(new Four.Settle()))).hasMessageContaining("Open.voucher");
     }
 
     @Test
