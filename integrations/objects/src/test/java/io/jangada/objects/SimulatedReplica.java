@@ -1,0 +1,48 @@
+package io.jangada.objects;
+
+import io.jangada.api.RaftNode;
+import io.jangada.api.ReadLevel;
+import io.jangada.api.StateMachine;
+import io.jangada.objects.outcome.OutcomeMachine;
+import io.jangada.objects.outcome.Surroundings;
+import io.jangada.session.SessionReply;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** The calls of a transactional {@link Replicated}, on the node, the clock and the threads of a simulation. */
+public final class SimulatedReplica<S> {
+    private final TransactionalMember<S> member;
+    private final Executor callbacks;
+
+    public SimulatedReplica(
+            Replicated.Builder<S> builder,
+            Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
+            Surroundings surroundings) {
+        OutcomeMachine machine = new OutcomeMachine();
+        member = new TransactionalMember<>(startNode.apply(machine), machine, builder.setup(), surroundings);
+        callbacks = surroundings.threads();
+        member.start();
+    }
+
+    public RaftNode<?> node() {
+        return member.node();
+    }
+
+    public <R> CompletableFuture<R> execute(Command<? super S, R> command) {
+        return member.execute(command, callbacks);
+    }
+
+    public <R> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {
+        return member.read(level, query, callbacks);
+    }
+
+    public CompletableFuture<List<Replicated.PendingEvent>> pendingEvents(int limit) {
+        return member.pendingEvents(limit, callbacks);
+    }
+
+    public CompletableFuture<Boolean> dropEvent(long id) {
+        return member.dropEvent(id, callbacks);
+    }
+}

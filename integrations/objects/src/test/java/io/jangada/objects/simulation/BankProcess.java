@@ -1,0 +1,173 @@
+package io.jangada.objects.simulation;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.core.config.Limits;
+import io.jangada.core.config.Options;
+import io.jangada.core.config.RaftConfig;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.NodeConfig;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.objects.Replicated;
+import io.jangada.objects.SimulatedReplica;
+import io.jangada.objects.outcome.Surroundings;
+import io.jangada.objects.simulation.BankModel.View;
+import io.jangada.objects.simulation.BankProgram.Attempt;
+import io.jangada.objects.simulation.BankProgram.Ending;
+import io.jangada.objects.simulation.BankProgram.Order;
+import io.jangada.objects.simulation.BankProgram.Receipt;
+import io.jangada.objects.simulation.BankReleases.Ledger;
+import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.virtual.VirtualNode;
+import io.jangada.testkit.virtual.VirtualProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** One process of a member, with one release of the application. */
+final class BankProcess {
+    static final long MILLI = 1_000_000;
+    static final long SECOND = 1_000 * MILLI;
+
+    private static final long COMMAND_NANOS = 300 * MILLI;
+    private static final long DEADLINE_NANOS = 4 * SECOND;
+
+    /** A scheduled command that throws would be removed without a trace. */
+    private static final List<Ending> TIMER_ENDINGS = List.of(Ending.SLOW, Ending.HANGS, Ending.TOO_LARGE);
+
+    /** The data folder of a member, and the membership with which it starts. */
+    record Folder(NodeId id, VirtualNode disk, Membership first) {}
+
+    final Folder folder;
+    final boolean second;
+    final VirtualProcess process;
+    final SimulatedReplica<Ledger> replica;
+
+    /** The balances that the listener for rows has reported. */
+    final Map<String, Long> cache = new TreeMap<>();
+
+    private final TransactionRun run;
+    private final SimRandom random;
+    private final BankHistory history;
+
+    BankProcess(TransactionRun run, Folder folder, boolean second) {
+        this.run = run;
+        this.random = run.random;
+        this.history = run.history;
+        this.folder = folder;
+        this.second = second;
+        process = new VirtualProcess(run.time);
+        process.shiftWallClock(random.between(-500, 500));
+        long lagNanos = random.pick(List.of(MILLI / 10, MILLI, 15 * MILLI));
+        Surroundings surroundings = new Surroundings(
+                process, task -> process.after(random.exponential(lagNanos), task), ProcessOutside::new);
+        NodeConfig config = config();
+        replica = new SimulatedReplica<>(
+                builder(), machine -> folder.disk.start(process, config, machine), surroundings);
+    }
+
+    private NodeConfig config() {
+        RaftConfig raft = new RaftConfig(
+                folder.id,
+                folder.first,
+                Timing.ofMillis(150, 400, 700),
+                Limits.DEFAULT
+                        .withMaxCommandBytes(BankProgram.ENTRY_BYTES)
+                        .withMaxUncommittedBytes(random.pick(List.of(BankProgram.ENTRY_BYTES + 512, 1 << 20))),
+                SnapshotLimits.DEFAULT.withTrailingEntries(2),
+                Options.DEFAULT);
+        return NodeConfig.of(raft).withSnapshots(new SnapshotPolicy(random.between(10, 120), Long.MAX_VALUE));
+    }
+
+    private Replicated.Builder<Ledger> builder() {
+        Replicated.Builder<Ledger> builder = second
+                ? Replicated.<Ledger>transactional(BankReleases.Second.Bank::new)
+                        .commands(BankProgram.Tag.class)
+                        .onEvent(BankProgram.Tagged.class, this::deliver)
+                : Replicated.transactional(BankReleases.First.Bank::new);
+        if (random.chance(0.3)) {
+            builder.onChange(bank -> history.sawStale(View.of(bank)));
+        }
+        return builder.commands(BankProgram.Book.class)
+                .onEvent(BankProgram.Booked.class, this::deliver)
+                .onRowChange(Ledger::accounts, (key, row) -> cache.put("cents " + key, row == null ? 0 : row.cents()))
+                .commandTimeLimit(Duration.ofNanos(COMMAND_NANOS))
+                .options(options -> options.withAttemptTimeout(Duration.ofSeconds(1))
+                        .withDeadline(Duration.ofNanos(DEADLINE_NANOS)));
+    }
+
+    private void deliver(long id, BankProgram.Notice notice) throws IOException {
+        if (run.hasFaults() && random.chance(0.1)) {
+            history.seen.add("listener fails");
+            throw new IOException("The receiver is unreachable");
+        }
+        history.delivered(id, notice);
+        if (run.hasFaults() && random.chance(0.03)) {
+            history.seen.add("listener blocks");
+            run.threads.block(process, random.exponential(SECOND / 2));
+        }
+    }
+
+    CompletableFuture<Receipt> execute(Order order) {
+        CompletableFuture<Receipt> result = replica.execute(order.command());
+        history.called(order, result);
+        return withDeadline(order, result);
+    }
+
+    /** Reads the state, and then tries to change it. */
+    CompletableFuture<View> read(ReadLevel level, boolean hangs) {
+        CompletableFuture<View> result = replica.read(level, bank -> {
+            View view = View.of(bank);
+            bank.add(0, 1);
+            bank.removeCard(1);
+            bank.nextPosition();
+            if (hangs) {
+                run.threads.block(process, 2 * DEADLINE_NANOS);
+            }
+            return view;
+        });
+        history.read(level.equals(ReadLevel.LINEARIZABLE), result);
+        return result;
+    }
+
+    private <R> CompletableFuture<R> withDeadline(Order order, CompletableFuture<R> result) {
+        // The second step starts after a pause of the process.
+        process.after(
+                DEADLINE_NANOS,
+                () -> process.after(
+                        TransactionRun.MAX_PAUSE_NANOS + SECOND,
+                        () -> history.require(result.isDone(), order + " has not ended by its deadline")));
+        return result;
+    }
+
+    @SuppressWarnings("serial")
+    private final class ProcessOutside extends BankProgram.Outside {
+        @Override
+        Attempt begin(Order order) {
+            Ending ending = order.ending();
+            if (ending == Ending.VARIES) {
+                List<Ending> endings = order.id() < 0 ? TIMER_ENDINGS : run.endings;
+                ending = run.hasFaults() && random.chance(0.5) ? random.pick(endings) : Ending.RETURNS;
+            }
+            return history.begin(order, ending);
+        }
+
+        @Override
+        void end(Attempt attempt) {
+            switch (attempt.ending()) {
+                case SLOW -> run.threads.block(process, random.exponential(COMMAND_NANOS / 5));
+                case HANGS -> run.threads.block(process, COMMAND_NANOS * random.pick(List.of(2, 3, 10_000)));
+                case ENDS_JVM -> {
+                    run.crash(BankProcess.this);
+                    run.threads.block(process, 0);
+                }
+                default -> {}
+            }
+        }
+    }
+}

@@ -1,0 +1,362 @@
+package io.jangada.objects.simulation;
+
+import static io.jangada.objects.simulation.BankProcess.MILLI;
+import static io.jangada.objects.simulation.BankProcess.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.NodeStatus;
+import io.jangada.api.ReadLevel;
+import io.jangada.api.StateComparison;
+import io.jangada.core.message.SnapshotRequest;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.objects.simulation.BankProcess.Folder;
+import io.jangada.objects.simulation.BankProgram.Ending;
+import io.jangada.objects.simulation.BankProgram.Order;
+import io.jangada.objects.simulation.BankProgram.Receipt;
+import io.jangada.objects.simulation.BankProgram.TimerUse;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionLimits;
+import io.jangada.testkit.check.Digest;
+import io.jangada.testkit.sim.Scheduler;
+import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.virtual.VirtualNetwork;
+import io.jangada.testkit.virtual.VirtualNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** One seed: bursts of calls with faults, then the recovery of the group, and the checks of {@link BankHistory}. */
+final class TransactionRun {
+    static final long MAX_PAUSE_NANOS = 2 * SECOND;
+
+    private static final int BURSTS = 12;
+    private static final long RECOVERY_NANOS = 120 * SECOND;
+
+    private enum Fault {
+        CRASH,
+        CRASH_OF_ALL,
+        LOST_DISK,
+        OTHER_RELEASE,
+        PARTITION,
+        MUTE,
+        PAUSE,
+        STEP_DOWN,
+        CLOCK_JUMP,
+        SHORT_SESSIONS,
+        DROP_EVENT
+    }
+
+    final Scheduler time = new Scheduler();
+    final BlockingScheduler threads = new BlockingScheduler(time);
+    final BankHistory history = new BankHistory();
+    final SimRandom random;
+
+    /** The unusual endings of this seed. */
+    final List<Ending> endings = new ArrayList<>(List.of(Ending.SLOW));
+
+    private final List<Fault> faults = new ArrayList<>(List.of(Fault.OTHER_RELEASE));
+    private final VirtualNetwork network;
+    private final List<BankProcess> members = new ArrayList<>();
+    private boolean hasFaults = true;
+    private long lastOrder;
+    private int lastId;
+
+    TransactionRun(long seed) {
+        random = new SimRandom(seed);
+        network = new VirtualNetwork(time, random, random.pick(List.of(MILLI, 5 * MILLI, 15 * MILLI)));
+        network.observe(message -> {
+            if (message instanceof SnapshotRequest) {
+                history.seen.add("snapshot sent");
+            }
+        });
+        Stream.of(Fault.values()).filter(any -> random.chance(0.6)).forEach(faults::add);
+        Stream.of(Ending.values())
+                .filter(each -> !each.canCommit() && each != Ending.VARIES)
+                .filter(each -> random.chance(each == Ending.ENDS_JVM ? 0.2 : 0.7))
+                .forEach(endings::add);
+    }
+
+    boolean hasFaults() {
+        return hasFaults;
+    }
+
+    /** Returns a digest of all observations. */
+    long run() throws InterruptedException {
+        try {
+            start();
+            disturb();
+            recover();
+            return Digest.mix(history.digest(), time.executed());
+        } finally {
+            threads.close();
+        }
+    }
+
+    private void start() {
+        lastId = random.pick(List.of(1, 3, 3, 3, 3, 3, 3, 5));
+        List<NodeId> ids = IntStream.rangeClosed(1, lastId).mapToObj(NodeId::of).toList();
+        for (NodeId id : ids) {
+            Folder folder = new Folder(id, new VirtualNode(network), Membership.ofVoters(ids));
+            members.add(new BankProcess(this, folder, random.chance(0.4)));
+        }
+        operate();
+        await("the first election", () -> leader().isPresent());
+    }
+
+    private void disturb() {
+        network.startFaults();
+        long atNanos = 0;
+        for (int burst = 0; burst < BURSTS; burst++) {
+            long spreadNanos = random.pick(List.of(MILLI, 30 * MILLI, 200 * MILLI));
+            for (long left = random.between(1, 10); left > 0; left--) {
+                time.after(atNanos + random.exponential(spreadNanos), () -> call(random.pick(members)));
+            }
+            // Most faults hit while the calls of the burst are in flight.
+            if (random.chance(0.7)) {
+                time.after(atNanos + random.exponential(40 * MILLI), () -> inject(random.pick(faults)));
+            }
+            atNanos += random.exponential(600 * MILLI);
+        }
+        threads.runUntil(() -> false, atNanos + SECOND / 2);
+    }
+
+    private Order order(boolean tags, Ending ending, TimerUse use) {
+        return new Order(
+                ++lastOrder,
+                tags,
+                ending,
+                random.below(BankProgram.ACCOUNTS),
+                random.below(BankProgram.ACCOUNTS),
+                use,
+                random.below(BankProgram.TIMERS),
+                random.pick(List.of(0, 20, 300, 2_000)));
+    }
+
+    private void call(BankProcess member) {
+        member.process.run(() -> {
+            if (random.chance(0.2)) {
+                member.read(random.chance(0.6) ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL, random.chance(0.1));
+                return;
+            }
+            Ending ending = random.chance(0.6) ? Ending.RETURNS : Ending.VARIES;
+            Order order = order(
+                    member.second && random.chance(0.2),
+                    random.chance(0.1) ? random.pick(endings) : ending,
+                    random.chance(0.6) ? TimerUse.NONE : random.pick(List.of(TimerUse.values())));
+            member.execute(order).thenRun(() -> {
+                BankProcess reader = random.pick(members);
+                if (random.chance(0.4)) {
+                    reader.process.run(() -> reader.read(ReadLevel.LINEARIZABLE, false));
+                }
+            });
+        });
+    }
+
+    private Stream<BankProcess> running() {
+        return members.stream().filter(each -> each.process.isAlive());
+    }
+
+    private Optional<BankProcess> leader() {
+        return running()
+                .filter(each -> each.replica.node().status().raft().leads())
+                .findFirst();
+    }
+
+    private void inject(Fault fault) {
+        BankProcess victim = leader().filter(any -> random.chance(0.7)).orElseGet(() -> random.pick(members));
+        if (!victim.process.isAlive() || victim.process.isPaused() || (fault == Fault.LOST_DISK && !canLoseDisk())) {
+            return;
+        }
+        history.seen.add(fault.name());
+        NodeId id = victim.folder.id();
+        switch (fault) {
+            case CRASH -> crash(victim);
+            case CRASH_OF_ALL -> running().toList().forEach(this::crash);
+            case LOST_DISK -> {
+                victim.process.kill();
+                Folder empty = new Folder(NodeId.of(++lastId), new VirtualNode(network), Membership.NONE);
+                restart(victim, empty, victim.second);
+            }
+            case OTHER_RELEASE -> restart(victim, victim.folder, !victim.second);
+            case PARTITION -> network.isolate(id);
+            case MUTE -> network.mute(id);
+            case PAUSE -> victim.process.pause(random.between(MILLI, MAX_PAUSE_NANOS));
+            case STEP_DOWN -> victim.replica.node().stepDown();
+            case CLOCK_JUMP -> victim.process.shiftWallClock(random.between(-2_000, 2_000));
+            case SHORT_SESSIONS -> {
+                SessionLimits limits = SessionLimits.DEFAULT.withTimeToLive(Duration.ofSeconds(3));
+                victim.replica.node().propose(SessionCommand.setLimits(limits, victim.process.epochMillis()));
+            }
+            case DROP_EVENT ->
+                victim.replica.pendingEvents(3).thenAccept(pending -> pending.stream()
+                        .skip(random.below(2))
+                        .findFirst()
+                        .ifPresent(event -> {
+                            history.dropping(event);
+                            victim.replica.dropEvent(event.id()).thenRun(() -> history.seen.add("dropped event"));
+                        }));
+        }
+        if (fault == Fault.PARTITION || fault == Fault.MUTE) {
+            time.after(random.exponential(3 * SECOND / 2), () -> network.heal(id));
+        }
+    }
+
+    void crash(BankProcess member) {
+        member.process.kill();
+        time.after(random.exponential(SECOND / 2), () -> restart(member, member.folder, member.second));
+    }
+
+    private void restart(BankProcess member, Folder folder, boolean second) {
+        int slot = members.indexOf(member);
+        if (slot >= 0) {
+            members.set(slot, new BankProcess(this, folder, second));
+        }
+    }
+
+    private List<NodeId> ids() {
+        return members.stream().map(each -> each.folder.id()).toList();
+    }
+
+    private boolean canLoseDisk() {
+        return members.size() > 1 && isComplete();
+    }
+
+    /** Returns whether the voters are exactly the current members. */
+    private boolean isComplete() {
+        return running()
+                .map(each -> each.replica.node().status().raft())
+                .anyMatch(status -> status.membership().index() <= status.commitIndex()
+                        && !status.currentMembership().isJoint()
+                        && Set.copyOf(status.currentMembership().voters()).equals(Set.copyOf(ids())));
+    }
+
+    /** Watches the members, and replaces those that have lost their disk. */
+    private void operate() {
+        running().filter(each -> !each.process.isPaused()).forEach(member -> {
+            NodeStatus status = member.replica.node().status();
+            if (status.failure() != null || status.isSuspect(member.folder.id())) {
+                throw new AssertionError("a member has stopped or diverged: " + status, status.failure());
+            } else if (status.raft().leads()) {
+                nextChange(status.raft().currentMembership())
+                        .ifPresent(step -> member.replica
+                                .node()
+                                .changeMembership(MembershipChange.of(step), Duration.ofSeconds(2)));
+            }
+        });
+        time.after(250 * MILLI, this::operate);
+    }
+
+    private Optional<MembershipStep> nextChange(Membership current) {
+        List<NodeId> wanted = ids();
+        return Stream.<Stream<MembershipStep>>of(
+                        current.members().stream()
+                                .filter(id -> !wanted.contains(id))
+                                .map(MembershipStep.Remove::new),
+                        wanted.stream()
+                                .filter(id -> !current.isMember(id))
+                                .map(id -> new MembershipStep.AddLearner(id, MemberInfo.UNKNOWN)),
+                        wanted.stream().filter(id -> !current.isVoter(id)).map(MembershipStep.Promote::new))
+                .flatMap(steps -> steps)
+                .findFirst();
+    }
+
+    private void recover() {
+        hasFaults = false;
+        network.endFaults();
+        ids().forEach(network::heal);
+        if (network.lost() > 0 && network.repeated() > 0) {
+            history.seen.add("lost and repeated messages");
+        }
+        // A restart or a new command could hide work that does not resume, so each occurs in only some seeds.
+        if (random.chance(0.3)) {
+            deploy(false);
+        }
+        if (random.chance(0.5)) {
+            requireService();
+        }
+        deploy(true);
+        await("the replacement of lost disks", this::isComplete);
+        awaitTimersAndEvents();
+        requireService();
+        List<Receipt> journal = awaitTimersAndEvents();
+        for (int i = 0; i < members.size(); i++) {
+            int slot = i;
+            Map<String, Long> balances = new TreeMap<>(
+                    retry("a read", () -> members.get(slot).read(ReadLevel.LINEARIZABLE, false))
+                            .values());
+            balances.keySet().removeIf(key -> !key.startsWith("cents"));
+            await("the cache", () -> balances.equals(BankReleases.withoutZeros(members.get(slot).cache)));
+        }
+        StateComparison states = retry(
+                "a comparison",
+                () -> leader().orElse(members.get(0)).replica.node().compareStates(Duration.ofSeconds(2)));
+        assertThat(states.suspects()).as("%s", states).isEmpty();
+        history.check(journal);
+    }
+
+    private void deploy(boolean second) {
+        List.copyOf(members).stream()
+                .filter(each -> each.second != second)
+                .forEach(each -> restart(each, each.folder, second));
+    }
+
+    /** Requires that each member executes a command. */
+    private void requireService() {
+        for (int i = 0; i < members.size(); i++) {
+            int slot = i;
+            retry("a command", () -> members.get(slot).execute(order(false, Ending.RETURNS, TimerUse.NONE)));
+        }
+    }
+
+    /** Returns the journal as soon as no scheduled command and no event waits. */
+    private List<Receipt> awaitTimersAndEvents() {
+        for (long pauseNanos = SECOND / 4; pauseNanos < RECOVERY_NANOS; pauseNanos *= 2) {
+            threads.runUntil(() -> false, pauseNanos);
+            List<Receipt> journal = retry(
+                    "a read of the journal",
+                    () -> random.pick(members)
+                            .replica
+                            .read(ReadLevel.LINEARIZABLE, bank -> List.copyOf(bank.journal().values())));
+            Map<String, Long> state = history.replay(journal).get(journal.size());
+            if (IntStream.range(0, BankProgram.TIMERS).noneMatch(timer -> BankModel.hasTimer(state, timer))
+                    && retry("a read of the events", () -> random.pick(members).replica.pendingEvents(1))
+                            .isEmpty()) {
+                return journal;
+            }
+        }
+        throw new AssertionError("a scheduled command or an event still waits");
+    }
+
+    /** Repeats a call until it succeeds. The group still has to work through the commands from the faults. */
+    private <T> T retry(String goal, Supplier<CompletableFuture<T>> call) {
+        long endNanos = time.now() + RECOVERY_NANOS;
+        while (time.now() < endNanos) {
+            await("the restarts", () -> running().filter(each -> !each.process.isPaused()).count() == members.size());
+            CompletableFuture<T> result = call.get();
+            if (threads.runUntil(result::isDone, 5 * SECOND) && !result.isCompletedExceptionally()) {
+                return result.join();
+            }
+            threads.runUntil(() -> false, SECOND / 2);
+        }
+        throw new AssertionError("no progress without faults: " + goal + " " + history.violations);
+    }
+
+    private void await(String goal, BooleanSupplier condition) {
+        assertThat(condition.getAsBoolean() || threads.runUntil(condition, RECOVERY_NANOS))
+                .as("progress without faults: %s", goal)
+                .isTrue();
+    }
+}
