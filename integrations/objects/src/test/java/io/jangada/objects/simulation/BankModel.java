@@ -77,6 +77,7 @@ final class BankModel implements Model<Map<String, Long>, Optional<Order>, Objec
         long token = receipt.token();
         boolean legal = receipt.millis() >= valueOf(before, TIME);
         state.put(POSITION, receipt.position());
+        state.put("text", (long) BankProgram.textLengthOf(token));
         state.put(TIME, receipt.millis());
         state.merge("cents " + order.from(), (long) -BankProgram.centsOf(token), Long::sum);
         legal &= state.merge("cents " + order.to(), (long) BankProgram.centsOf(token), Long::sum) == receipt.balance();

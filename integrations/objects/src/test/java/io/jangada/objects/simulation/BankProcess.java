@@ -81,7 +81,8 @@ final class BankProcess {
                         .withMaxUncommittedBytes(random.pick(List.of(BankProgram.ENTRY_BYTES + 512, 1 << 20))),
                 SnapshotLimits.DEFAULT.withTrailingEntries(2),
                 Options.DEFAULT);
-        return NodeConfig.of(raft).withSnapshots(new SnapshotPolicy(random.between(10, 120), Long.MAX_VALUE));
+        // Low limits let an outcome fail while the leader stays, and a short timeout also while the outcome commits.
+        return NodeConfig.of(raft).withRequestTimeout(Duration.ofMillis(random.pick(List.of(150, 5_000)))).withSnapshots(new SnapshotPolicy(random.between(10, 120), Long.MAX_VALUE));
     }
 
     private Replicated.Builder<Ledger> builder() {
@@ -95,6 +96,7 @@ final class BankProcess {
         }
         return builder.commands(BankProgram.Book.class)
                 .onEvent(BankProgram.Booked.class, this::deliver)
+                .onEvent(BankProgram.Oversized.class, this::deliver)
                 .onRowChange(Ledger::accounts, (key, row) -> cache.put("cents " + key, row == null ? 0 : row.cents()))
                 .commandTimeLimit(Duration.ofNanos(COMMAND_NANOS))
                 .options(options -> options.withAttemptTimeout(Duration.ofSeconds(1))

@@ -59,9 +59,11 @@ final class BankProgram {
     /** One run of a command. */
     record Attempt(long token, Order order, Ending ending) {}
 
-    sealed interface Notice {}
+    interface Notice {}
 
     record Booked(long token, int part) implements Notice {}
+
+    record Oversized(String text) implements Notice {}
 
     /** Only the second release knows this event. */
     record Tagged(long token) implements Notice {}
@@ -95,6 +97,11 @@ final class BankProgram {
         return (int) (token * 37 % 101);
     }
 
+    /** Some outcomes are large, so that a busy leader rejects them and accepts the next one. */
+    static int textLengthOf(long token) {
+        return token % 7 == 0 ? ENTRY_BYTES / 2 : 0;
+    }
+
     static boolean removesCard(long token) {
         return token % 5 == 0;
     }
@@ -116,6 +123,7 @@ final class BankProgram {
         } else {
             bank.putCard(order.to, token);
         }
+        bank.setText("x".repeat(textLengthOf(token)));
         if (order.tags) {
             ((BankReleases.Second.Bank) bank).moveTag(order.from, order.to, token);
         }
@@ -132,7 +140,7 @@ final class BankProgram {
             case THROWS -> throw new IllegalStateException(token + " " + receipt.position);
             case THROWS_ERROR -> throw new StackOverflowError(token + " " + receipt.position);
             case UNSTORABLE -> context.emit("No listener has this class");
-            case TOO_LARGE -> bank.setText("x".repeat(ENTRY_BYTES));
+            case TOO_LARGE -> context.emit(new Oversized("x".repeat(ENTRY_BYTES)));
             default -> {}
         }
         return receipt;

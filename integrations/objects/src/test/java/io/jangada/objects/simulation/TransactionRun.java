@@ -52,6 +52,7 @@ final class TransactionRun {
         OTHER_RELEASE,
         PARTITION,
         MUTE,
+        SLOW_LINK,
         PAUSE,
         STEP_DOWN,
         CLOCK_JUMP,
@@ -67,7 +68,7 @@ final class TransactionRun {
     /** The unusual endings of this seed. */
     final List<Ending> endings = new ArrayList<>(List.of(Ending.SLOW));
 
-    private final List<Fault> faults = new ArrayList<>(List.of(Fault.OTHER_RELEASE));
+    private final List<Fault> faults = new ArrayList<>(List.of(Fault.OTHER_RELEASE, Fault.SLOW_LINK));
     private final VirtualNetwork network;
     private final List<BankProcess> members = new ArrayList<>();
     private boolean hasFaults = true;
@@ -193,6 +194,7 @@ final class TransactionRun {
             case OTHER_RELEASE -> restart(victim, victim.folder, !victim.second);
             case PARTITION -> network.isolate(id);
             case MUTE -> network.mute(id);
+            case SLOW_LINK -> network.delay(id, random.between(300, 550) * MILLI);
             case PAUSE -> victim.process.pause(random.between(MILLI, MAX_PAUSE_NANOS));
             case STEP_DOWN -> victim.replica.node().stepDown();
             case CLOCK_JUMP -> victim.process.shiftWallClock(random.between(-2_000, 2_000));
@@ -209,7 +211,7 @@ final class TransactionRun {
                             victim.replica.dropEvent(event.id()).thenRun(() -> history.seen.add("dropped event"));
                         }));
         }
-        if (fault == Fault.PARTITION || fault == Fault.MUTE) {
+        if (fault == Fault.PARTITION || fault == Fault.MUTE || fault == Fault.SLOW_LINK) {
             time.after(random.exponential(3 * SECOND / 2), () -> network.heal(id));
         }
     }
