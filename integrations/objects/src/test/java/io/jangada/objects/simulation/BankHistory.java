@@ -100,7 +100,7 @@ final class BankHistory {
                     order + " has the exception of " + attempt);
             Object output = new BankModel.Thrown(Long.parseLong(message.substring(message.indexOf(' ') + 1)));
             operations.add(new Operation<>(0, start, ++clock, Optional.of(order), output));
-        } else if (failure instanceof CommandRejectedException || failure instanceof CommandFailedException) {
+        } else if (failure instanceof CommandRejectedException) {
             String reason = reasonOf(order, message);
             require(reason != null, order + " is rejected without a reason: " + failure);
             seen.add("rejected: " + reason);
@@ -133,7 +133,10 @@ final class BankHistory {
         result.whenComplete((view, failure) -> {
             if (failure != null) {
                 require(failure instanceof RaftException && !(failure instanceof CommandRejectedException), failure);
-                seen.add(String.valueOf(failure.getMessage()).contains("has not returned") ? "query hangs" : "no read");
+                seen.add(
+                        String.valueOf(failure.getMessage()).contains("has not returned")
+                                ? "query hangs"
+                                : "read fails");
             } else if (linearizable) {
                 operations.add(new Operation<>(0, start, ++clock, Optional.empty(), view));
             } else {
@@ -177,7 +180,8 @@ final class BankHistory {
             Attempt attempt = attempt(receipt.token());
             Map<String, Long> before = states.get(states.size() - 1);
             Map<String, Long> after = MODEL.step(before, Optional.of(attempt.order()), receipt);
-            if (!attempt.ending().canCommit() || withoutEffect.contains(attempt.order().id())) {
+            if (!attempt.ending().canCommit()
+                    || withoutEffect.contains(attempt.order().id())) {
                 throw new AssertionError("a failed command has taken effect: " + attempt);
             } else if (!orders.add(attempt.order().id())) {
                 throw new AssertionError("a command has taken effect twice: " + attempt);

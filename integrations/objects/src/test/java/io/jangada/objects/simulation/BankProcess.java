@@ -67,8 +67,8 @@ final class BankProcess {
         Surroundings surroundings = new Surroundings(
                 process, task -> process.after(random.exponential(lagNanos), task), ProcessOutside::new);
         NodeConfig config = config();
-        replica = new SimulatedReplica<>(
-                builder(), machine -> folder.disk.start(process, config, machine), surroundings);
+        replica =
+                new SimulatedReplica<>(builder(), machine -> folder.disk.start(process, config, machine), surroundings);
     }
 
     private NodeConfig config() {
@@ -78,11 +78,13 @@ final class BankProcess {
                 Timing.ofMillis(150, 400, 700),
                 Limits.DEFAULT
                         .withMaxCommandBytes(BankProgram.ENTRY_BYTES)
-                        .withMaxUncommittedBytes(random.pick(List.of(BankProgram.ENTRY_BYTES + 512, 1 << 20))),
+                        .withMaxUncommittedBytes(random.chance(0.25) ? BankProgram.ENTRY_BYTES + 512 : 1 << 20),
                 SnapshotLimits.DEFAULT.withTrailingEntries(2),
                 Options.DEFAULT);
         // Low limits let an outcome fail while the leader stays, and a short timeout also while the outcome commits.
-        return NodeConfig.of(raft).withRequestTimeout(Duration.ofMillis(random.pick(List.of(150, 5_000)))).withSnapshots(new SnapshotPolicy(random.between(10, 120), Long.MAX_VALUE));
+        return NodeConfig.of(raft)
+                .withRequestTimeout(Duration.ofMillis(random.chance(0.3) ? 150 : 5_000))
+                .withSnapshots(new SnapshotPolicy(random.between(10, 120), Long.MAX_VALUE));
     }
 
     private Replicated.Builder<Ledger> builder() {
@@ -118,7 +120,13 @@ final class BankProcess {
     CompletableFuture<Receipt> execute(Order order) {
         CompletableFuture<Receipt> result = replica.execute(order.command());
         history.called(order, result);
-        return withDeadline(order, result);
+        // The second step starts after a pause of the process.
+        process.after(
+                DEADLINE_NANOS,
+                () -> process.after(
+                        TransactionRun.MAX_PAUSE_NANOS + SECOND,
+                        () -> history.require(result.isDone(), order + " has not ended by its deadline")));
+        return result;
     }
 
     /** Reads the state, and then tries to change it. */
@@ -137,18 +145,9 @@ final class BankProcess {
         return result;
     }
 
-    private <R> CompletableFuture<R> withDeadline(Order order, CompletableFuture<R> result) {
-        // The second step starts after a pause of the process.
-        process.after(
-                DEADLINE_NANOS,
-                () -> process.after(
-                        TransactionRun.MAX_PAUSE_NANOS + SECOND,
-                        () -> history.require(result.isDone(), order + " has not ended by its deadline")));
-        return result;
-    }
-
-    @SuppressWarnings("serial")
     private final class ProcessOutside extends BankProgram.Outside {
+        private static final long serialVersionUID = 1L;
+
         @Override
         Attempt begin(Order order) {
             Ending ending = order.ending();

@@ -45,7 +45,7 @@ final class TransactionRun {
     private static final int BURSTS = 12;
     private static final long RECOVERY_NANOS = 120 * SECOND;
 
-    private enum Fault {
+    enum Fault {
         CRASH,
         CRASH_OF_ALL,
         LOST_DISK,
@@ -252,10 +252,9 @@ final class TransactionRun {
             if (status.failure() != null || status.isSuspect(member.folder.id())) {
                 throw new AssertionError("a member has stopped or diverged: " + status, status.failure());
             } else if (status.raft().leads()) {
-                nextChange(status.raft().currentMembership())
-                        .ifPresent(step -> member.replica
-                                .node()
-                                .changeMembership(MembershipChange.of(step), Duration.ofSeconds(2)));
+                nextChange(status.raft().currentMembership()).ifPresent(step -> member.replica
+                        .node()
+                        .changeMembership(MembershipChange.of(step), Duration.ofSeconds(2)));
             }
         });
         time.after(250 * MILLI, this::operate);
@@ -296,8 +295,8 @@ final class TransactionRun {
         List<Receipt> journal = awaitTimersAndEvents();
         for (int i = 0; i < members.size(); i++) {
             int slot = i;
-            Map<String, Long> balances = new TreeMap<>(
-                    retry("a read", () -> members.get(slot).read(ReadLevel.LINEARIZABLE, false))
+            Map<String, Long> balances =
+                    new TreeMap<>(retry("a read", () -> members.get(slot).read(ReadLevel.LINEARIZABLE, false))
                             .values());
             balances.keySet().removeIf(key -> !key.startsWith("cents"));
             await("the cache", () -> balances.equals(BankReleases.withoutZeros(members.get(slot).cache)));
@@ -327,14 +326,16 @@ final class TransactionRun {
     private List<Receipt> awaitTimersAndEvents() {
         for (long pauseNanos = SECOND / 4; pauseNanos < RECOVERY_NANOS; pauseNanos *= 2) {
             threads.runUntil(() -> false, pauseNanos);
-            List<Receipt> journal = retry(
-                    "a read of the journal",
-                    () -> random.pick(members)
-                            .replica
-                            .read(ReadLevel.LINEARIZABLE, bank -> List.copyOf(bank.journal().values())));
+            List<Receipt> journal = retry("a read of the journal", () -> random.pick(members)
+                    .replica
+                    .read(
+                            ReadLevel.LINEARIZABLE,
+                            bank -> List.copyOf(bank.journal().values())));
             Map<String, Long> state = history.replay(journal).get(journal.size());
             if (IntStream.range(0, BankProgram.TIMERS).noneMatch(timer -> BankModel.hasTimer(state, timer))
-                    && retry("a read of the events", () -> random.pick(members).replica.pendingEvents(1))
+                    && retry(
+                                    "a read of the events",
+                                    () -> random.pick(members).replica.pendingEvents(1))
                             .isEmpty()) {
                 return journal;
             }
@@ -346,7 +347,9 @@ final class TransactionRun {
     private <T> T retry(String goal, Supplier<CompletableFuture<T>> call) {
         long endNanos = time.now() + RECOVERY_NANOS;
         while (time.now() < endNanos) {
-            await("the restarts", () -> running().filter(each -> !each.process.isPaused()).count() == members.size());
+            await(
+                    "the restarts",
+                    () -> running().filter(each -> !each.process.isPaused()).count() == members.size());
             CompletableFuture<T> result = call.get();
             if (threads.runUntil(result::isDone, 5 * SECOND) && !result.isCompletedExceptionally()) {
                 return result.join();

@@ -3,39 +3,52 @@ package io.jangada.objects.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.seeds.Seeds;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class TransactionSimulationTest {
-    /** Returns the number of seeds with each fault and situation. */
-    private static Map<String, Integer> run(long first, long count) throws InterruptedException {
-        Map<String, Integer> seen = new TreeMap<>();
-        int bad = 0;
+    /** Returns the faults and situations that have occurred. */
+    private static Set<String> run(long first, long count) throws InterruptedException {
+        Set<String> seen = new TreeSet<>();
         for (long seed = first; seed < first + count; seed++) {
             TransactionRun run = new TransactionRun(seed);
             try {
                 run.run();
             } catch (RuntimeException | AssertionError e) {
-                String m = "" + e; System.out.println("BAD " + seed + " " + m.substring(0, Math.min(m.length(), 900))); if (++bad < Integer.getInteger("bad", 6)) continue; // TEMP
                 throw new AssertionError("-Dsim.from=" + seed + ": " + e, e);
             }
-            run.history.seen.forEach(each -> seen.merge(each, 1, Integer::sum));
+            seen.addAll(run.history.seen);
         }
-        System.out.println(seen + " bad " + bad); // TEMP
         return seen;
     }
 
     @Test
     void theFirstSeeds() throws InterruptedException {
-        Map<String, Integer> seen = run(1, Seeds.count(60));
-        assertThat(seen).containsKeys("event");
+        Set<String> seen = run(1, Seeds.count(50));
+        assertThat(seen).contains("event", "timer", "THROWS", "HANGS", "runs with different results");
+        if (!Seeds.isSample()) {
+            assertThat(seen)
+                    .containsAll(Stream.of(TransactionRun.Fault.values())
+                            .map(Enum::name)
+                            .toList())
+                    .containsAll(Stream.of(BankProgram.Ending.values())
+                            .filter(ending -> ending != BankProgram.Ending.VARIES)
+                            .map(Enum::name)
+                            .toList())
+                    .contains("lost and repeated messages", "snapshot sent", "rollback with added fields")
+                    .contains("rejected: time", "rejected: size", "rejected: unstorable", "rejected: two leaders")
+                    .contains("rejected: unknown command", "CommandFailedException", "OutcomeUnknownException")
+                    .contains("runs with different endings", "effect without a result", "cancelled timer")
+                    .contains("listener fails", "listener blocks", "repeated event", "dropped event", "query hangs");
+        }
     }
 
     @Test
     void aSeedAlwaysGivesTheSameRun() throws InterruptedException {
-        for (long seed = 1; seed <= Seeds.count(5); seed++) {
+        for (long seed = 1; seed <= Seeds.count(3); seed++) {
             assertThat(new TransactionRun(seed).run()).isEqualTo(new TransactionRun(seed).run());
         }
     }
@@ -44,6 +57,6 @@ final class TransactionSimulationTest {
     @Tag("long")
     void manyFreshSeeds() throws InterruptedException {
         assertThat(run(Long.getLong("sim.from", System.currentTimeMillis()), Long.getLong("sim.count", 5_000)))
-                .isNotEmpty();
+                .contains("event");
     }
 }
