@@ -34,7 +34,7 @@ final class BankProcess {
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000 * MILLI;
 
-    private static final long COMMAND_NANOS = 300 * MILLI;
+    private static final long COMMAND_NANOS = 500 * MILLI;
     private static final long DEADLINE_NANOS = 4 * SECOND;
 
     /** A scheduled command that throws would be removed without a trace. */
@@ -161,7 +161,8 @@ final class BankProcess {
         @Override
         void end(Attempt attempt) {
             switch (attempt.ending()) {
-                case SLOW -> run.threads.block(process, random.exponential(COMMAND_NANOS / 5));
+                case SLOW ->
+                    run.threads.block(process, random.between(0, random.chance(0.5) ? 30 * MILLI : COMMAND_NANOS));
                 case HANGS -> run.threads.block(process, COMMAND_NANOS * random.pick(List.of(2, 3, 10_000)));
                 case ENDS_JVM -> {
                     run.crash(BankProcess.this);

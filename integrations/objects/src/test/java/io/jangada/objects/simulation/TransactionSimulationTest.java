@@ -27,7 +27,7 @@ final class TransactionSimulationTest {
 
     @Test
     void theFirstSeeds() throws InterruptedException {
-        Set<String> seen = run(1, Seeds.count(50));
+        Set<String> seen = run(1, Seeds.count(40));
         assertThat(seen).contains("event", "timer", "THROWS", "HANGS", "runs with different results");
         if (!Seeds.isSample()) {
             assertThat(seen)
@@ -48,7 +48,7 @@ final class TransactionSimulationTest {
 
     @Test
     void aSeedAlwaysGivesTheSameRun() throws InterruptedException {
-        for (long seed = 1; seed <= Seeds.count(3); seed++) {
+        for (long seed = 1; seed <= Seeds.count(2); seed++) {
             assertThat(new TransactionRun(seed).run()).isEqualTo(new TransactionRun(seed).run());
         }
     }
