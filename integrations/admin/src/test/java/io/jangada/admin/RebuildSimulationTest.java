@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.NodeStatus;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
@@ -112,6 +113,12 @@ final class RebuildSimulationTest {
             NodeId wrong = three.spoil(3);
             assertThatThrownBy(() -> three.admin.rebuild(GROUP, NodeId.of(2), true, true))
                     .hasMessageContaining("[3] differ");
+            // The outvoted replica stops after it has written its verdict.
+            three.time.sleepUntil(() -> three.all
+                    .get(2)
+                    .node()
+                    .filter(node -> node.status().health() == NodeStatus.Health.RUNNING)
+                    .isEmpty());
             assertThatThrownBy(() -> three.admin.rebuild(GROUP, NodeId.of(2), true, true))
                     .hasMessageContaining("the group needs it");
             assertThat(requireNonNull(three.all.get(2).running()).status().divergences())
