@@ -3,6 +3,7 @@ package io.jangada.testkit.sim.node;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ResultAt;
 import io.jangada.api.error.CommandTooLargeException;
+import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Limits;
@@ -166,7 +167,13 @@ final class SimProposals {
         for (int i = 0; i < size; i++) {
             boolean tooLarge = commands.get(i).length > maxBytes;
             track(process, commands.get(i), results.get(i));
-            process.then(results.get(i), (index, failure) -> requireOwnOutcome(process, tooLarge, failure));
+            long serial = SimCommand.serialOf(commands.get(i));
+            process.then(results.get(i), (index, failure) -> {
+                if (failure instanceof OverloadedException full && full.limit() == OverloadedException.Limit.SPACE) {
+                    world.order().rejected(serial);
+                }
+                requireOwnOutcome(process, tooLarge, failure);
+            });
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new));
         process.expectEnd(

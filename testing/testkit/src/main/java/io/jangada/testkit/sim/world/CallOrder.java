@@ -59,6 +59,16 @@ public final class CallOrder {
         }
     }
 
+    /** Removes a command from its batch. A nearly full node rejects it there, and accepts those that free space. */
+    public void rejected(long serial) {
+        Long previous = previousInBatch.remove(serial);
+        if (previous == null) {
+            previousInBatch.values().remove(serial);
+        } else {
+            previousInBatch.replaceAll((later, earlier) -> earlier == serial ? previous : earlier);
+        }
+    }
+
     /** Checks the commands of one message to a leader, which can append other commands between two messages. */
     public void forwarded(NodeId node, List<Long> serials) {
         long previous = 0;
