@@ -5,6 +5,7 @@ import io.jangada.testkit.careless.CarelessSimulationTest;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.explore.Worlds;
 import io.jangada.testkit.lab.defects.DefectiveCopy;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,12 @@ final class KnownBugSearch {
                 seed++;
             } while (bug.planFor(seed) == null);
             String violation = copy.call(KnownBugSearch.class, "runInCopy", bug.name() + " " + seed);
-            if (!violation.isEmpty()) {
+            // Another checker can come first in one seed. The named ones must still find the bug in a later seed.
+            String named = bug.note("checkers");
+            if (!violation.isEmpty()
+                    && (named == null
+                            || Arrays.stream(named.split(" "))
+                                    .anyMatch(violation.split(":", 2)[0]::endsWith))) {
                 System.out.println(bug.name() + ", seed " + seed + ": "
                         + violation.lines().findFirst().orElse(""));
                 String without = run(bug, seed);
