@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The reply, the changes and the events of one run of a command. Replies are the same in both modes. */
 public final class CommandEffect {
-    /** The reply for a command whose result is no longer stored. */
+    /** The reply for a command whose result has been discarded. */
     public static final byte UNKNOWN = 'U';
 
     static final byte RESULT = 'R';

@@ -128,7 +128,7 @@ public final class ObjectVersion implements StateSnapshot {
         return new ObjectVersion(outcome.head(), open, recent, emitted, data.with(outcome.changes()));
     }
 
-    /** Returns the reply to a request, or null if it is open or no longer stored. */
+    /** Returns the reply to a request, or null if it is open or its reply has been discarded. */
     byte @Nullable [] replyTo(long number) {
         Map.Entry<String, byte[]> row = replies.rows().ceilingEntry(RowMap.keyOf(number));
         return row == null ? null : BatchOutcome.repliesOf(row.getValue()).get(number);

@@ -15,7 +15,7 @@ public final class UserCall {
         this.startNanos = startNanos;
     }
 
-    /** Returns whether the result is no longer needed. */
+    /** Returns whether the result would be discarded. */
     public boolean isAbandoned() {
         return abandoned;
     }
