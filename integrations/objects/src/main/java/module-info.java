@@ -6,7 +6,6 @@ module io.jangada.objects {
     requires jdk.unsupported; // For Objenesis, which has no descriptor.
     requires static transitive org.jspecify;
     requires org.objenesis;
-    requires org.pcollections;
     requires org.slf4j;
 
     exports io.jangada.objects;

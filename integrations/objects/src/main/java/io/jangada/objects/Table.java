@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.objects.json.Shapes;
 import io.jangada.objects.json.TableKey;
 import io.jangada.objects.outcome.KeySetView;
+import io.jangada.objects.outcome.SharedTree;
 import io.jangada.objects.outcome.TableRows;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -93,16 +94,16 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
 
     /** Returns the lowest key of this view from a bound on, or the highest one below it. Null is no bound. */
     private @Nullable String seek(@Nullable String bound, boolean upwards) {
-        String found;
+        SharedTree<byte[]> index = rows.index();
+        int position;
         if (upwards) {
-            found = rows.index().ceilingKey(bound == null || bound.compareTo(from) < 0 ? from : bound);
+            position = index.countBelow(bound == null || bound.compareTo(from) < 0 ? from : bound);
         } else {
             String limit = bound == null || (to != null && to.compareTo(bound) < 0) ? to : bound;
-            found = limit != null
-                    ? rows.index().lowerKey(limit)
-                    : rows.index().isEmpty() ? null : rows.index().lastKey();
+            position = (limit == null ? index.size() : index.countBelow(limit)) - 1;
         }
-        return found != null && covers(found) ? found : null;
+        Entry<String, byte[]> found = index.at(position);
+        return found != null && covers(found.getKey()) ? found.getKey() : null;
     }
 
     /** Returns the next or the previous key in the order of this view. */
@@ -140,11 +141,9 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
 
     @Override
     public int size() {
-        if (isWhole()) {
-            return rows.index().size();
-        }
-        int below = to == null ? rows.index().size() : rows.index().headMap(to).size();
-        return Math.max(0, below - rows.index().headMap(from).size());
+
+        int below = to == null ? rows.index().size() : rows.index().countBelow(to);
+        return Math.max(0, below - rows.index().countBelow(from));
     }
 
     @Override

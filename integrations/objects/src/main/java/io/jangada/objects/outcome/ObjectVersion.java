@@ -114,7 +114,7 @@ public final class ObjectVersion implements StateSnapshot {
         }
         RowMap recent = lastAnswered == 0 ? replies : replies.with(RowMap.keyOf(lastAnswered), outcome.replyRow());
         while (recent.rows().size() > 1) {
-            Map.Entry<String, byte[]> oldest = recent.rows().firstEntry();
+            Map.Entry<String, byte[]> oldest = recent.rows().first();
             long ageMillis = nowMillis - ByteBuffer.wrap(oldest.getValue()).getLong();
             if (recent.bytes() <= MAX_REPLY_BYTES && ageMillis <= REPLY_LIFE_MILLIS) {
                 break;
@@ -130,7 +130,7 @@ public final class ObjectVersion implements StateSnapshot {
 
     /** Returns the reply to a request, or null if it is open or its reply has been discarded. */
     byte @Nullable [] replyTo(long number) {
-        Map.Entry<String, byte[]> row = replies.rows().ceilingEntry(RowMap.keyOf(number));
+        Map.Entry<String, byte[]> row = replies.from(number);
         return row == null ? null : BatchOutcome.repliesOf(row.getValue()).get(number);
     }
 

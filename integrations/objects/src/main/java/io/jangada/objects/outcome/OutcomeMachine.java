@@ -143,7 +143,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         ObjectVersion.Series events = version.events;
         // An unknown id can be from before a restore.
         while (events.has(id)) {
-            events = events.minus(RowMap.numberOf(events.map().rows().firstKey()));
+            events = events.minus(RowMap.numberOf(events.map().rows().first().getKey()));
         }
         version = version.withEvents(events);
         return APPLIED;

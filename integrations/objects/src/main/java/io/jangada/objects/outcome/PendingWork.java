@@ -37,7 +37,7 @@ final class PendingWork {
 
     /** Returns the first open request after this number, or null. */
     static @Nullable PendingWork requestAfter(ObjectVersion version, long previous) {
-        Map.Entry<String, byte[]> row = version.requests.map().rows().higherEntry(RowMap.keyOf(previous));
+        Map.Entry<String, byte[]> row = version.requests.map().from(previous + 1);
         if (row == null) {
             return null;
         }
@@ -51,11 +51,11 @@ final class PendingWork {
         RowMap index = data.table(TimerRows.BY_TIME);
         return index.rows().isEmpty()
                 ? Long.MAX_VALUE
-                : RowMap.numberOf(index.rows().firstKey());
+                : RowMap.numberOf(index.rows().first().getKey());
     }
 
     static PendingWork firstTimer(TableSet data) {
-        String key = data.table(TimerRows.BY_TIME).rows().firstKey();
+        String key = data.table(TimerRows.BY_TIME).rows().first().getKey();
         String name = key.substring(Long.BYTES);
         byte[] row = requireNonNull(data.table(TimerRows.BY_NAME).rows().get(name));
         return new PendingWork(

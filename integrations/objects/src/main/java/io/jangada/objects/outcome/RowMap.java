@@ -8,15 +8,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
 
 /**
  * An immutable sorted map of encoded rows. A changed copy shares all other rows.
  *
  * @param bytes the sum of {@link #costOf} for all rows
  */
-public record RowMap(TreePMap<String, byte[]> rows, long bytes) {
-    public static final RowMap EMPTY = new RowMap(TreePMap.empty(), 0);
+public record RowMap(SharedTree<byte[]> rows, long bytes) {
+    public static final RowMap EMPTY = new RowMap(new SharedTree<>(), 0);
 
     /** The memory of a tree node, a string and two array headers. */
     private static final int OVERHEAD_BYTES = 128;
@@ -38,9 +37,12 @@ public record RowMap(TreePMap<String, byte[]> rows, long bytes) {
 
     /** Returns a copy with this row, or without the key if the value is null. */
     public RowMap with(String key, byte @Nullable [] value) {
-        return new RowMap(
-                value == null ? rows.minus(key) : rows.plus(key, value),
-                bytes + costOf(key, value) - costOf(key, rows.get(key)));
+        return new RowMap(rows.with(key, value), bytes + costOf(key, value) - costOf(key, rows.get(key)));
+    }
+
+    /** Returns the first row whose key is at least this number, or null. */
+    Map.@Nullable Entry<String, byte[]> from(long number) {
+        return rows.at(rows.countBelow(keyOf(number)));
     }
 
     void writeTo(DataOutputStream out) throws IOException {

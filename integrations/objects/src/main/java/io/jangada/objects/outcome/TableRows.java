@@ -7,7 +7,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
 
 /**
  * The rows of one table and its views, by their stored keys. It decodes a row when it is used. That makes a read a
@@ -36,7 +35,7 @@ public final class TableRows {
     /** The keys of removed rows. They may have been added again. */
     public final SortedSet<String> removed = new TreeSet<>();
 
-    private TreePMap<String, byte[]> index = TreePMap.empty();
+    private SharedTree<byte[]> index = RowMap.EMPTY.rows();
     private @Nullable Source source;
 
     /**
@@ -51,11 +50,11 @@ public final class TableRows {
         removed.clear();
         source = from;
         index = stored.rows();
-        touched.keySet().forEach(key -> index = index.plus(key, NOT_ENCODED));
+        touched.keySet().forEach(key -> index = index.with(key, NOT_ENCODED));
     }
 
     /** Returns the current keys. The values are meaningless. */
-    public synchronized TreePMap<String, byte[]> index() {
+    public synchronized SharedTree<byte[]> index() {
         charge(0);
         return index;
     }
@@ -90,7 +89,7 @@ public final class TableRows {
         charge(touched.containsKey(stored) ? 0 : RowMap.costOf(stored, NOT_ENCODED));
         touched.put(stored, Map.entry(key, value));
         if (!index.containsKey(stored)) {
-            index = index.plus(stored, NOT_ENCODED);
+            index = index.with(stored, NOT_ENCODED);
         }
     }
 
@@ -102,7 +101,7 @@ public final class TableRows {
         if (source != null && removed.add(stored)) {
             charge(RowMap.costOf(stored, NOT_ENCODED));
         }
-        index = index.minus(stored);
+        index = index.with(stored, null);
         touched.remove(stored);
         return true;
     }

@@ -2,7 +2,6 @@ package io.jangada.objects.outcome;
 
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
 
 /**
  * An immutable version of the data that commands read and change: the fields of the state, its tables and its timers.
@@ -10,8 +9,8 @@ import org.pcollections.TreePMap;
  * @param tables has no empty table
  * @param bytes the size of all tables
  */
-public record TableSet(TreePMap<String, RowMap> tables, long bytes) {
-    public static final TableSet EMPTY = new TableSet(TreePMap.empty(), 0);
+public record TableSet(SharedTree<RowMap> tables, long bytes) {
+    public static final TableSet EMPTY = new TableSet(new SharedTree<>(), 0);
 
     /** Sets a row, or removes it if the value is null. */
     public static final class Change {
@@ -59,7 +58,7 @@ public record TableSet(TreePMap<String, RowMap> tables, long bytes) {
 
     TableSet with(String name, RowMap table) {
         return new TableSet(
-                table.rows().isEmpty() ? tables.minus(name) : tables.plus(name, table),
+                tables.with(name, table.rows().isEmpty() ? null : table),
                 bytes + table.bytes() - table(name).bytes());
     }
 }

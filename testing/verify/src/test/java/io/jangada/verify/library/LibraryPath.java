@@ -41,9 +41,7 @@ final class LibraryPath {
         return ServerCommand.classPath().stream()
                 .filter(entry -> entry.startsWith(SourceTree.root().resolve("integrations/objects"))
                         || entry.startsWith(SourceTree.root().resolve("integrations/remote"))
-                        || entry.getFileName()
-                                .toString()
-                                .matches("(jackson-(core|databind|annotations)|objenesis|pcollections)-.*"))
+                        || entry.getFileName().toString().matches("(jackson-(core|databind|annotations)|objenesis)-.*"))
                 .map(entry -> File.pathSeparator + entry)
                 .collect(Collectors.joining("", asText(), ""));
     }
