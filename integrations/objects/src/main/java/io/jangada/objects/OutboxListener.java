@@ -11,7 +11,8 @@ public interface OutboxListener<E> {
      * Handles an event. Runs on its own thread, so it may block and execute commands. After an exception, the call is
      * repeated, and later events wait.
      *
-     * @param id the same in each repetition, and higher for each later event. Use it to detect repetitions
+     * @param id the same in each repetition, and higher for each later event. Use it to detect repetitions. An event
+     *     that was set aside during a rollback gets a new one
      */
     void onEvent(long id, E event) throws Exception;
 }

@@ -125,7 +125,7 @@ public final class Replicated<S> implements AutoCloseable {
 
     /**
      * Returns up to {@code limit} of the oldest undelivered events. If a listener keeps failing, its event is the
-     * first.
+     * first. Events that are set aside for a release that knows their class are last.
      *
      * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}
      */

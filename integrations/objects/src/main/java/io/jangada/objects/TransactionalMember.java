@@ -1,11 +1,9 @@
 package io.jangada.objects;
 
-import static java.util.Objects.requireNonNull;
-
 import io.jangada.api.Observation;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
-import io.jangada.objects.json.BindingScope;
+import io.jangada.objects.json.Binding;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.EventPump;
 import io.jangada.objects.outcome.OutcomeMachine;
@@ -21,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the parts of the transactional mode to a node. It has no threads, so a simulation can run it. */
@@ -124,14 +123,13 @@ final class TransactionalMember<S> implements ObjectMode<S> {
 
     CompletableFuture<List<Replicated.PendingEvent>> pendingEvents(int limit, Executor callbacks) {
         return ObjectReplies.passOn(
-                node.read(() -> machine.version().events()),
-                events -> events.rows().entrySet().stream()
+                node.read(machine::version),
+                version -> Stream.concat(
+                                version.events().rows().entrySet().stream(), version.aside().rows().entrySet().stream())
                         .limit(limit)
                         .map(event -> new Replicated.PendingEvent(
                                 RowMap.numberOf(event.getKey()),
-                                requireNonNull(BindingScope.parse(event.getValue(), 0)
-                                                .get(0))
-                                        .asText(),
+                                Binding.OfChoice.nameIn(event.getValue()),
                                 new String(event.getValue(), StandardCharsets.UTF_8)))
                         .toList(),
                 callbacks);

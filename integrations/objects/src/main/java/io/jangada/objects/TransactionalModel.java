@@ -51,7 +51,7 @@ final class TransactionalModel<S> {
 
     final RequestBindings commands;
     private final RequestBindings queries;
-    private final Binding events;
+    private final Binding.OfChoice events;
     private final Bindings.OfState state;
     private final Supplier<? extends S> initial;
 
@@ -202,12 +202,20 @@ final class TransactionalModel<S> {
 
     /** Returns a receiver that passes events to the listener while the condition holds. */
     EventPump.Receiver ofEvents(OutboxListener<Object> listener, BooleanSupplier permitted) {
-        return (id, event) -> {
-            boolean receives = permitted.getAsBoolean();
-            if (receives) {
-                listener.onEvent(id, eventOf(event));
+        return new EventPump.Receiver() {
+            @Override
+            public boolean receive(long id, byte[] event) throws Exception {
+                boolean receives = permitted.getAsBoolean();
+                if (receives) {
+                    listener.onEvent(id, eventOf(event));
+                }
+                return receives;
             }
-            return receives;
+
+            @Override
+            public boolean knows(byte[] event) {
+                return events.has(Binding.OfChoice.nameIn(event));
+            }
         };
     }
 

@@ -191,22 +191,28 @@ class SessionMistakesTest {
     }
 
     @Test
-    void theFirstExecutedCommandRecordsTheSessions() throws IOException {
+    void theFirstExecutedCommandRecordsTheSessions() throws Exception {
         Path mark = nodes.folder.resolve("n1/SESSIONS");
         open(nodes.restart(wrap(new Text())));
         nodes.close();
         assertThat(mark).doesNotExist();
 
         open(nodes.restart(wrap(new Text()))).submit(bytes("a")).join();
+        awaitFile(mark);
         nodes.close();
-        assertThat(mark).exists();
 
         // Releases up to 0.6.0 leave such a folder.
         Files.delete(mark);
         assertThat(open(nodes.restart(wrap(new Text()))).submit(bytes("b")).join())
                 .isEqualTo("ab");
-        nodes.close();
-        assertThat(mark).exists();
+        awaitFile(mark);
+    }
+
+    /** The node writes it in the background, and does not wait for that when it closes. */
+    private static void awaitFile(Path mark) throws InterruptedException {
+        while (!Files.exists(mark)) {
+            Thread.sleep(10);
+        }
     }
 
     @Test

@@ -2,8 +2,10 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
@@ -192,6 +194,21 @@ public abstract class Binding {
                 throw SchemaWalk.sameName(other.type, option.type);
             }
             names.put(option.type, name);
+        }
+
+        /** Returns whether one of the classes is stored under this name. */
+        public boolean has(String name) {
+            return options.containsKey(name);
+        }
+
+        /** Returns the name of the class in stored bytes, without reading the value. */
+        public static String nameIn(byte[] json) {
+            try (JsonParser in = JsonOut.JSON.createParser(json)) {
+                in.nextToken();
+                return String.valueOf(in.nextTextValue());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         /** Returns the classes that have instances. */

@@ -3,8 +3,12 @@ package io.jangada.objects.outcome;
 import io.jangada.api.Leadership;
 import io.jangada.api.RaftNode;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +21,7 @@ public final class EventPump {
     private static final long BATCH_NANOS = 200_000_000;
 
     private static final int BATCH_EVENTS = 4_096;
+    private static final int MOVED_EVENTS = 100;
     private static final long MIN_PAUSE_NANOS = 100_000_000;
     private static final int MAX_DOUBLINGS = 5;
 
@@ -24,6 +29,9 @@ public final class EventPump {
     public interface Receiver {
         /** Handles an event, or returns false if events have to wait. */
         boolean receive(long id, byte[] event) throws Exception;
+
+        /** Returns whether this release has a listener for the class of an event. */
+        boolean knows(byte[] event);
     }
 
     private final RaftNode<?> node;
@@ -35,6 +43,11 @@ public final class EventPump {
     private volatile @Nullable Thread caller;
     private volatile boolean stopped;
     private volatile CompletableFuture<?> round = CompletableFuture.completedFuture(null);
+
+    /** The latest events among which this release knew none. They need no further round. */
+    private volatile RowMap unknownInQueue = RowMap.EMPTY;
+
+    private volatile RowMap unknownAside = RowMap.EMPTY;
 
     /** Only the current round uses it. */
     private int failures;
@@ -68,13 +81,14 @@ public final class EventPump {
         Leadership<?> term = leadership;
         if (term != null
                 && isActive(term)
-                && machine.version().events().bytes() > 0
+                && (isNew(machine.version().events(), unknownInQueue)
+                        || isNew(machine.version().aside(), unknownAside))
                 && busy.compareAndSet(false, true)) {
             CompletableFuture<@Nullable Object> ended = new CompletableFuture<>();
             round = ended;
             // The read is linearizable, so that a deposed leader starts no further batch.
-            node.read(() -> machine.version().events())
-                    .thenComposeAsync(events -> deliver(events, term), surroundings.threads())
+            node.read(machine::version)
+                    .thenComposeAsync(version -> round(version, term), surroundings.threads())
                     .whenComplete((removed, failure) -> {
                         ended.complete(null);
                         long pauseNanos = removed != null && failures == 0
@@ -92,6 +106,42 @@ public final class EventPump {
         return term.isActive() && !stopped;
     }
 
+    private static boolean isNew(RowMap events, RowMap examined) {
+        return events.bytes() > 0 && events != examined;
+    }
+
+    /**
+     * After a rollback, an event of an unknown class must not stop the others. Setting it aside costs its id and its
+     * place, so that happens only if it is in the way.
+     */
+    private CompletableFuture<?> round(ObjectVersion version, Leadership<?> term) {
+        Predicate<Map.Entry<String, byte[]>> known = event -> receiver.knows(event.getValue());
+        Set<Map.Entry<String, byte[]>> aside = version.aside().rows().entrySet();
+        if (isNew(version.aside(), unknownAside) && aside.stream().anyMatch(known)) {
+            return move(OutcomeMachine.BACK, aside.stream().filter(known), term);
+        }
+        unknownAside = version.aside();
+        RowMap queue = version.events();
+        Set<Map.Entry<String, byte[]>> events = queue.rows().entrySet();
+        if (events.isEmpty() || known.test(queue.rows().first())) {
+            return deliver(queue, term);
+        } else if (queue.bytes() < TransactionRunner.MAX_EVENT_BYTES
+                && events.stream().noneMatch(known)) {
+            unknownInQueue = queue;
+            return CompletableFuture.completedFuture(queue);
+        }
+        LOG.warn("Events whose class has no listener are set aside. They arrive when the leader has a release with"
+                + " that listener. Replicated.pendingEvents shows them, and dropEvent removes one");
+        return move(OutcomeMachine.ASIDE, events.stream().takeWhile(known.negate()), term);
+    }
+
+    private CompletableFuture<?> move(byte kind, Stream<Map.Entry<String, byte[]>> events, Leadership<?> term) {
+        LongStream ids = events.limit(MOVED_EVENTS).mapToLong(event -> RowMap.numberOf(event.getKey()));
+        LongStream time = LongStream.of(surroundings.clock().epochMillis());
+        return term.propose(
+                OutcomeMachine.numbered(kind, LongStream.concat(time, ids).toArray()));
+    }
+
     private CompletableFuture<?> deliver(RowMap events, Leadership<?> term) {
         long startNanos = surroundings.clock().nanoTime();
         long delivered = 0;
@@ -102,6 +152,7 @@ public final class EventPump {
                     || ++count > BATCH_EVENTS
                     || surroundings.clock().nanoTime() - startNanos > BATCH_NANOS
                     || !machine.version().events.has(id)
+                    || !receiver.knows(event.getValue())
                     || !call(id, event.getValue())) {
                 break;
             }

@@ -55,13 +55,19 @@ public final class ObjectVersion implements StateSnapshot {
     private final RowMap replies;
 
     final Series events;
+
+    /** The events whose class a leader did not know, by their previous ids. */
+    private final RowMap aside;
+
     private final TableSet data;
 
-    private ObjectVersion(BatchOutcome.Head head, Series requests, RowMap replies, Series events, TableSet data) {
+    private ObjectVersion(
+            BatchOutcome.Head head, Series requests, RowMap replies, Series events, RowMap aside, TableSet data) {
         this.head = head;
         this.requests = requests;
         this.replies = replies;
         this.events = events;
+        this.aside = aside;
         this.data = data;
     }
 
@@ -79,7 +85,12 @@ public final class ObjectVersion implements StateSnapshot {
             last = Math.max(last, event.getKey());
         }
         return new ObjectVersion(
-                BatchOutcome.Head.FIRST, new Series(RowMap.EMPTY, 0), RowMap.EMPTY, new Series(open, last), data);
+                BatchOutcome.Head.FIRST,
+                new Series(RowMap.EMPTY, 0),
+                RowMap.EMPTY,
+                new Series(open, last),
+                RowMap.EMPTY,
+                data);
     }
 
     public TableSet data() {
@@ -91,17 +102,45 @@ public final class ObjectVersion implements StateSnapshot {
         return events.map;
     }
 
+    /** Returns the events that wait for a release that knows their class. */
+    public RowMap aside() {
+        return aside;
+    }
+
     /** Returns whether the group has accepted a command. */
     public boolean isUsed() {
         return requests.last > 0;
     }
 
     ObjectVersion withRequests(Series changed) {
-        return new ObjectVersion(head, changed, replies, events, data);
+        return new ObjectVersion(head, changed, replies, events, aside, data);
     }
 
     ObjectVersion withEvents(Series changed) {
-        return new ObjectVersion(head, requests, replies, changed, data);
+        return new ObjectVersion(head, requests, replies, changed, aside, data);
+    }
+
+    boolean hasEvent(long id) {
+        return events.has(id) || aside.rows().containsKey(RowMap.keyOf(id));
+    }
+
+    ObjectVersion withoutEvent(long id) {
+        return new ObjectVersion(head, requests, replies, events.minus(id), aside.with(RowMap.keyOf(id), null), data);
+    }
+
+    /** Takes an event out of the queue, if it is there. */
+    ObjectVersion withEventAside(long id) {
+        String key = RowMap.keyOf(id);
+        byte[] event = events.map.rows().get(key);
+        return event == null
+                ? this
+                : new ObjectVersion(head, requests, replies, events.minus(id), aside.with(key, event), data);
+    }
+
+    /** Appends an event that was set aside to the queue. It gets a new id, because listeners rely on rising ones. */
+    ObjectVersion withEventBack(long id, long nowMillis) {
+        byte[] event = aside.rows().get(RowMap.keyOf(id));
+        return event == null ? this : withoutEvent(id).withEvents(events.plus(nowMillis * NUMBERS_PER_MILLI, event));
     }
 
     ObjectVersion after(BatchOutcome outcome) {
@@ -125,7 +164,7 @@ public final class ObjectVersion implements StateSnapshot {
         for (byte[] event : outcome.events()) {
             emitted = emitted.plus(nowMillis * NUMBERS_PER_MILLI, event);
         }
-        return new ObjectVersion(outcome.head(), open, recent, emitted, data.with(outcome.changes()));
+        return new ObjectVersion(outcome.head(), open, recent, emitted, aside, data.with(outcome.changes()));
     }
 
     /** Returns the reply to a request, or null if it is open or its reply has been discarded. */
@@ -143,6 +182,7 @@ public final class ObjectVersion implements StateSnapshot {
         requests.writeTo(out);
         replies.writeTo(out);
         events.writeTo(out);
+        aside.writeTo(out);
         out.writeInt(data.tables().size());
         for (Map.Entry<String, RowMap> table : data.tables().entrySet()) {
             out.writeUTF(table.getKey());
@@ -158,11 +198,12 @@ public final class ObjectVersion implements StateSnapshot {
         Series requests = Series.readFrom(in);
         RowMap replies = RowMap.readFrom(in);
         Series events = Series.readFrom(in);
+        RowMap aside = RowMap.readFrom(in);
         TableSet data = TableSet.EMPTY;
         for (int left = in.readInt(); left > 0; left--) {
             data = data.with(in.readUTF(), RowMap.readFrom(in));
         }
-        return new ObjectVersion(head, requests, replies, events, data);
+        return new ObjectVersion(head, requests, replies, events, aside, data);
     }
 
     @Override

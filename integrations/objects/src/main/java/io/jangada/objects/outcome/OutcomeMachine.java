@@ -36,6 +36,11 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     /** The entry that removes the events up to an id. */
     static final byte DELIVERED = 'E';
 
+    /** The entries that set events aside, and that return them to the queue. */
+    static final byte ASIDE = 'A';
+
+    static final byte BACK = 'B';
+
     /** The reply that has the number of a request. */
     static final byte ACCEPTED = '#';
 
@@ -73,13 +78,11 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         });
     }
 
-    /** Returns a request or entry that has only a number. */
-    public static byte[] numbered(byte kind, long number) {
-        return ByteBuffer.allocate(2 + Long.BYTES)
-                .put(FORMAT)
-                .put(kind)
-                .putLong(number)
-                .array();
+    /** Returns a request or entry that has only numbers. */
+    public static byte[] numbered(byte kind, long... numbers) {
+        ByteBuffer entry = ByteBuffer.allocate(2 + numbers.length * Long.BYTES);
+        entry.put(FORMAT).put(kind).asLongBuffer().put(numbers);
+        return entry.array();
     }
 
     static long numberIn(byte[] bytes) {
@@ -88,6 +91,10 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
     static int kindOf(byte[] bytes) {
         return bytes.length >= 2 && bytes[0] == FORMAT ? bytes[1] : 0;
+    }
+
+    private static boolean isForEvents(byte[] entry) {
+        return kindOf(entry) == DELIVERED || kindOf(entry) == ASIDE || kindOf(entry) == BACK;
     }
 
     static boolean wasApplied(SessionReply<byte[]> reply) {
@@ -104,14 +111,14 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
     @Override
     public void validateProposal(byte[] entry) throws Exception {
-        if (kindOf(entry) != OUTCOME && kindOf(entry) != DELIVERED) {
+        if (kindOf(entry) != OUTCOME && !isForEvents(entry)) {
             sessions.validateProposal(entry);
         }
     }
 
     @Override
     public boolean freesSpace(byte[] entry) {
-        return kindOf(entry) == DELIVERED || (kindOf(entry) != OUTCOME && sessions.freesSpace(entry));
+        return isForEvents(entry) || (kindOf(entry) != OUTCOME && sessions.freesSpace(entry));
     }
 
     @Override
@@ -120,6 +127,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
             case 0 -> sessions.apply(index, term, entry);
             case OUTCOME -> applyOutcome(entry);
             case DELIVERED -> removeEventsUpTo(numberIn(entry));
+            case ASIDE, BACK -> moveEvents(entry);
             default -> throw otherFormat(entry);
         };
     }
@@ -146,6 +154,15 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
             events = events.minus(RowMap.numberOf(events.map().rows().first().getKey()));
         }
         version = version.withEvents(events);
+        return APPLIED;
+    }
+
+    private SessionReply<byte[]> moveEvents(byte[] entry) {
+        long nowMillis = numberIn(entry);
+        for (int at = 2 + Long.BYTES; at < entry.length; at += Long.BYTES) {
+            long id = ByteBuffer.wrap(entry).getLong(at);
+            version = kindOf(entry) == ASIDE ? version.withEventAside(id) : version.withEventBack(id, nowMillis);
+        }
         return APPLIED;
     }
 
@@ -188,8 +205,8 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         public byte[] apply(long index, long term, byte[] request) {
             int kind = kindOf(request);
             if (kind == DROP) {
-                boolean exists = version.events.has(numberIn(request));
-                version = version.withEvents(version.events.minus(numberIn(request)));
+                boolean exists = version.hasEvent(numberIn(request));
+                version = version.withoutEvent(numberIn(request));
                 return CommandEffect.reply(CommandEffect.RESULT, Boolean.toString(exists));
             } else if (kind != COMMAND && kind != LISTENER_COMMAND) {
                 throw otherFormat(request);

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransactionRunner {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
-    private static final long MAX_EVENT_BYTES = 32 << 20;
+    static final long MAX_EVENT_BYTES = 32 << 20;
     private static final int MAX_BATCH_COMMANDS = 256;
     private static final int MAX_IN_FLIGHT = 8;
 
@@ -136,8 +136,11 @@ public final class TransactionRunner {
             timeMillis = Math.max(clockMillis, Math.max(timeMillis, head.timeMillis()));
             PendingWork work = PendingWork.requestAfter(committed, lastRequest);
             long timerMillis = PendingWork.firstTimerMillis(data);
-            if (timerMillis <= clockMillis && (work == null || timerMillis <= work.dueMillis)) {
-                work = PendingWork.firstTimer(data);
+            if (timerMillis != Long.MAX_VALUE && (work == null || !inherited.wasRunning(work))) {
+                // The announced command is first, because the next outcome replaces the announcement.
+                PendingWork timer = PendingWork.firstTimer(data);
+                boolean isNext = timerMillis <= clockMillis && (work == null || timerMillis <= work.dueMillis);
+                work = isNext || inherited.wasRunning(timer) ? timer : work;
             }
             if (work == null) {
                 setAlarm(timerMillis, clockMillis);

@@ -81,6 +81,7 @@ final class OutcomeMachineTest {
                 "00000001" + zeros + "03c3ab 00000003 324332 00000000000003eb",
                 "00000001" + zeros + "03c3aa 0000001b 0000000000000002" + replies,
                 "00000001" + zeros + "07c390 00000001 37 00000000000007d0",
+                "00000000",
                 "00000001 00022e74 00000001 00016b 00000001 37");
         assertThat(bytesOf(machine.version())).isEqualTo(snapshot);
         assertThat(bytesOf(ObjectVersion.readFrom(new ByteArrayInputStream(snapshot), new ModeCheck())))

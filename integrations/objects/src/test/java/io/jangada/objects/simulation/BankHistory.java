@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -210,7 +211,19 @@ final class BankHistory {
             note(order, receipt, states.get((int) receipt.position() - 1));
         }
         events.putAll(dropped);
-        assertThat(events.values()).as("the events").containsExactlyElementsOf(emitted);
+        // The first release sets these aside, and they then arrive later, with new ids.
+        Predicate<Notice> isAdded = notice -> notice instanceof BankProgram.Tagged;
+        assertThat(events.values().stream().filter(isAdded.negate()))
+                .as("the events")
+                .containsExactlyElementsOf(
+                        emitted.stream().filter(isAdded.negate()).toList());
+        assertThat(Set.copyOf(events.values()))
+                .as("the events of both releases")
+                .isEqualTo(Set.copyOf(emitted));
+        if (!List.copyOf(events.values()).equals(emitted)) {
+
+            seen.add("event set aside");
+        }
         for (View view : staleViews) {
             int position = (int) BankModel.valueOf(view.values(), BankModel.POSITION);
             if (position >= states.size() || !view.equals(View.of(view.second(), states.get(position)))) {

@@ -284,6 +284,9 @@ final class TransactionRun {
         // A restart or a new command could hide work that does not resume, so each occurs in only some seeds.
         if (random.chance(0.3)) {
             deploy(false);
+            if (random.chance(0.5)) {
+                awaitKnownEvents();
+            }
         }
         if (random.chance(0.5)) {
             requireService();
@@ -320,6 +323,18 @@ final class TransactionRun {
             int slot = i;
             retry("a command", () -> members.get(slot).execute(order(false, Ending.RETURNS, TimerUse.NONE)));
         }
+    }
+
+    /** Requires that the first release delivers its events, also those after an event of the second one. */
+    private void awaitKnownEvents() {
+        for (long pauseNanos = SECOND / 4; pauseNanos < RECOVERY_NANOS; pauseNanos *= 2) {
+            threads.runUntil(() -> false, pauseNanos);
+            if (retry("a read of the events", () -> random.pick(members).replica.pendingEvents(1_000)).stream()
+                    .allMatch(event -> event.type().equals("Tagged"))) {
+                return;
+            }
+        }
+        throw new AssertionError("an event still waits after the rollback");
     }
 
     /** Returns the journal as soon as no scheduled command and no event waits. */

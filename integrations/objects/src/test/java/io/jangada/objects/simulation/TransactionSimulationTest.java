@@ -42,7 +42,8 @@ final class TransactionSimulationTest {
                     .contains("rejected: time", "rejected: size", "rejected: unstorable", "rejected: two leaders")
                     .contains("rejected: unknown command", "CommandFailedException", "OutcomeUnknownException")
                     .contains("runs with different endings", "effect without a result", "cancelled timer")
-                    .contains("listener fails", "listener blocks", "repeated event", "dropped event", "query hangs");
+                    .contains("listener fails", "listener blocks", "repeated event", "dropped event", "query hangs")
+                    .contains("event set aside");
         }
     }
 

@@ -143,6 +143,14 @@ final class RollbackTest {
         }
     }
 
+    record Announce(String text) implements Command<Object, Boolean> {
+        @Override
+        public Boolean applyTo(Object shop, CommandContext context) {
+            context.emit(this);
+            return true;
+        }
+    }
+
     record Sum() implements Command<Two.Shop, Long> {
         @Override
         public Long applyTo(Two.Shop shop, CommandContext context) {
@@ -271,6 +279,32 @@ final class RollbackTest {
         assertThat(again.read(shop -> shop.settings.get("reminders")).join()).isEqualTo("x");
         assertThat(again.read(shop -> requireNonNull(shop.orders.get(2L)).cents).join())
                 .isEqualTo(1L << 40);
+    }
+
+    @Test
+    void anEventOfAnUnknownClassLetsLaterOnesPassAndArrivesAfterTheNextUpgrade() throws IOException {
+        List<Long> ids = new CopyOnWriteArrayList<>();
+        Replicated<Two.Shop> newer = group.start(0, two().deliverEventsWhile(() -> false));
+        newer.execute(new Two.Pay(1)).join();
+        newer.execute(new Two.Pay(5)).join();
+        newer.execute(new Two.Pay(9)).join();
+
+        Replicated<One.Shop> older =
+                group.start(0, one().commands(Announce.class).onEvent(Announce.class, (id, event) -> ids.add(id)));
+        older.execute(new Announce("open")).join();
+        await(() -> ids.size() == 1 && older.pendingEvents(9).join().size() == 3);
+        assertThat(older.dropEvent(older.pendingEvents(9).join().get(1).id()).join())
+                .isTrue();
+        older.node().takeSnapshot().join();
+
+        Replicated<Two.Shop> again =
+                group.start(0, Replicated.transactional(Two.Shop::new).onEvent(Two.Paid.class, (id, event) -> {
+                    ids.add(id);
+                    paid.add(event);
+                }));
+        await(() -> again.pendingEvents(9).join().isEmpty());
+        assertThat(paid).containsExactly(new Two.Paid(1), new Two.Paid(9));
+        assertThat(ids).isSorted().doesNotHaveDuplicates();
     }
 
     @Test
