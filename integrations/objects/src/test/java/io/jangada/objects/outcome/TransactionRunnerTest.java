@@ -1,0 +1,158 @@
+package io.jangada.objects.outcome;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.Leadership;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionReply;
+import io.jangada.testkit.sim.Scheduler;
+import io.jangada.testkit.virtual.VirtualProcess;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Orders of events that the simulation draws too rarely. Each command appends its letter to one row. */
+final class TransactionRunnerTest {
+    private record Proposal(Runnable commit, CompletableFuture<SessionReply<byte[]>> reply) {}
+
+    private final Scheduler time = new Scheduler();
+    private final VirtualProcess process = new VirtualProcess(time);
+    private final OutcomeMachine machine = new OutcomeMachine();
+    private final Deque<Proposal> proposals = new ArrayDeque<>();
+    private long index;
+    private long sequence;
+
+    TransactionRunnerTest() {
+        apply(SessionCommand.open(process.epochMillis()));
+    }
+
+    private SessionReply<byte[]> apply(byte[] entry) {
+        return machine.apply(++index, 1, entry);
+    }
+
+    private long request(String letter) {
+        apply(SessionCommand.of(1, ++sequence, 0, process.epochMillis(), ("2C" + letter).getBytes(UTF_8)));
+        return machine.version().requests.last();
+    }
+
+    private void pass(long millis) {
+        long endNanos = time.now() + millis * 1_000_000;
+        time.at(endNanos, () -> {});
+        while (time.now() < endNanos) {
+            time.runNext();
+        }
+    }
+
+    private void commitNext() {
+        pass(300);
+        if (!proposals.isEmpty()) {
+            proposals.remove().commit.run();
+        }
+    }
+
+    private static String lettersIn(TableSet data) {
+        return new String(data.table("t").rows().getOrDefault("", new byte[0]), UTF_8);
+    }
+
+    private TransactionRunner lead(long term, Consumer<String> duringCommand) {
+        TransactionRunner.Program program = (request, call, nowMillis) -> {
+            String letter = new String(request, 2, 1, UTF_8);
+            duringCommand.accept(letter);
+            var change = new TableSet.Change("t", "", (lettersIn(call.data) + letter).getBytes(UTF_8));
+            return new CommandEffect(CommandEffect.reply(CommandEffect.RESULT, ""), List.of(change), List.of());
+        };
+        Surroundings surroundings = new Surroundings(process, task -> process.after(1, task), () -> {
+            throw new AssertionError("no command needs a random number");
+        });
+        TransactionRunner runner = new TransactionRunner(
+                new Term(term),
+                machine,
+                program,
+                TransactionRunner.Bounds.DEFAULT,
+                Duration.ofMinutes(1),
+                surroundings);
+        runner.wake();
+        return runner;
+    }
+
+    @Test
+    void aSlowCommandDoesNotContinueDiscardedData() {
+        TransactionRunner runner = lead(1, letter -> {
+            if (letter.equals("c") && lettersIn(machine.version().data()).isEmpty()) {
+                Proposal first = proposals.remove();
+                first.reply.completeExceptionally(new TimeoutException());
+                first.commit.run();
+                pass(500);
+            }
+        });
+        request("a");
+        pass(1);
+        request("b");
+        request("c");
+        runner.wake();
+        for (int i = 0; i < 5; i++) {
+            commitNext();
+        }
+        assertThat(lettersIn(machine.version().data())).isEqualTo("abc");
+    }
+
+    @Test
+    void anEarlierTimerDoesNotReplaceTheAnnouncementOfACommand() {
+        long number = request("x");
+        String id = requireNonNull(PendingWork.requestAfter(machine.version(), 0)).id;
+        long dueMillis = process.epochMillis() - 1;
+        apply(new BatchOutcome(
+                        BatchOutcome.Head.FIRST.id(),
+                        new BatchOutcome.Head(new BatchOutcome.Id(1, 1), 0, id),
+                        TimerRows.schedule(TableSet.EMPTY, "timer", dueMillis, dueMillis, "2Ct".getBytes(UTF_8)),
+                        List.of(),
+                        Map.of())
+                .encode());
+        List<String> runs = new ArrayList<>();
+
+        lead(2, runs::add);
+        commitNext();
+
+        assertThat(runs).isEmpty();
+        assertThat(machine.version().replyTo(number)).asString().contains("Two leaders have stopped");
+    }
+
+    private final class Term implements Leadership<SessionReply<byte[]>> {
+        private final long number;
+
+        Term(long number) {
+            this.number = number;
+        }
+
+        @Override
+        public long term() {
+            return number;
+        }
+
+        @Override
+        public boolean isActive() {
+            return true;
+        }
+
+        @Override
+        public CompletableFuture<Void> ended() {
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public CompletableFuture<SessionReply<byte[]>> propose(byte[] entry) {
+            CompletableFuture<SessionReply<byte[]>> reply = new CompletableFuture<>();
+            proposals.add(new Proposal(() -> reply.complete(apply(entry)), reply));
+            return reply;
+        }
+    }
+}
