@@ -3,6 +3,7 @@ package app
 import io.jangada.objects.Command
 import io.jangada.objects.CommandContext
 import io.jangada.objects.Replicated
+import io.jangada.objects.Table
 import java.nio.file.Path
 
 sealed interface Payment
@@ -13,9 +14,7 @@ data class Card(val number: String) : Payment
 
 data class Cart(val items: List<String>, val payment: Payment, val tags: Set<String> = emptySet())
 
-class Carts {
-    val byUser = mutableMapOf<String, Cart>()
-}
+class Carts(val byUser: MutableMap<String, Cart>)
 
 data class Fill(val user: String, val cart: Cart) : Command<Carts, Cart?> {
     override fun applyTo(state: Carts, context: CommandContext) = state.byUser.put(user, cart.copy(tags = emptySet()))
@@ -25,12 +24,17 @@ object Verify : Command<Carts, Unit> {
     override fun applyTo(state: Carts, context: CommandContext) = require(state.byUser.size == 2)
 }
 
-/** Replicates the usual classes of Kotlin, and reads them from a snapshot. */
+/** Replicates the usual classes of Kotlin in each mode, and reads them from a snapshot. */
 fun main() {
-    val builder = Replicated.builder(::Carts)
+    replicate(Replicated.transactional { Carts(Table()) }, "carts")
+    replicate(Replicated.builder { Carts(mutableMapOf()) }, "deprecated")
+}
+
+fun replicate(mode: Replicated.Builder<Carts>, folder: String) {
+    val builder = mode
         .commands(Fill::class.java, Verify::class.java)
         .members(Checks.freeAddress())
-        .directory(Path.of("carts"))
+        .directory(Path.of(folder))
     val carts = listOf("ana" to Cart(listOf("tea", "milk"), Cash), "bo" to Cart(listOf("tea"), Card("42")))
     builder.start().use { shop -> carts.forEach { check(shop.execute(Fill(it.first, it.second)).get() == null) } }
     builder.start().use { shop ->

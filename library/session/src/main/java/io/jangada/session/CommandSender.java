@@ -258,8 +258,9 @@ final class CommandSender<R> {
         return new OutcomeUnknownException(
                 "No reply to the command after " + command.attempts + " attempts in "
                         + (clock.nanoTime() - command.startedNanos) / 1_000_000
-                        + " ms; it may or may not take effect. Read whether it did, or raise its deadline,"
-                        + " which is " + Duration.ofNanos(command.deadlineNanos - command.startedNanos),
+                        + " ms; it may or may not take effect. Repeat it only if a second effect is harmless or"
+                        + " detected, or raise its deadline, which is "
+                        + Duration.ofNanos(command.deadlineNanos - command.startedNanos),
                 command.lastFailure);
     }
 
