@@ -170,6 +170,9 @@ final class CommandSender<R> {
                 failed(command, attempt, failure);
             } else if (reply instanceof SessionReply.Refused<R> refused
                     && refused.reason().passes()) {
+                if (refused.reason() == SessionReply.Reason.TOO_MANY_RESULTS) {
+                    command.tooFarAhead();
+                }
                 failed(command, attempt, new OverloadedException(refused.detail()));
             } else {
                 prototype = ofNode;

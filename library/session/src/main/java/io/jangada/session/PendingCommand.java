@@ -35,4 +35,7 @@ abstract class PendingCommand<R> {
     abstract void replied(SessionReply<R> reply, boolean earlierEffect);
 
     abstract void failed(RaftException why);
+
+    /** Called when the group has refused an attempt, because earlier commands have no reply yet. */
+    void tooFarAhead() {}
 }

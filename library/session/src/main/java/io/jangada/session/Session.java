@@ -67,6 +67,13 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     private final Set<Submission> waiting = new LinkedHashSet<>();
     private boolean startsWaiting;
     private long nextSequence;
+
+    /**
+     * How far the group lets a command be ahead, as its refusals have shown. Later commands wait here. Otherwise each
+     * would be refused and pause, and then hold up those after it in turn.
+     */
+    private long window = Long.MAX_VALUE;
+
     /** The time of the last command or keep-alive that has a reply. */
     private long lastUsedNanos;
 
@@ -183,9 +190,10 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
                 String why = endReason == null ? "Session " + id + " was closed. Open another session" : endReason;
                 return rejected(new SessionExpiredException(why, true));
             }
-            boolean waits = unanswered.size() >= options.maxInFlight() || !waiting.isEmpty();
-            if (waits && !options.waiting()) {
-                return rejected(new OverloadedException("Session " + id + " has " + unanswered.size()
+            boolean waits = !hasRoom() || !waiting.isEmpty();
+            int inProgress = unanswered.size() + waiting.size();
+            if (inProgress >= options.maxInFlight() && !options.waiting()) {
+                return rejected(new OverloadedException("Session " + id + " has " + inProgress
                         + " commands in progress, and maxInFlight is " + options.maxInFlight()
                         + ". Wait until one of them completes, or use SessionOptions.withWaiting"));
             }
@@ -222,6 +230,11 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
         unanswered.add(submission.sequence);
     }
 
+    private boolean hasRoom() {
+        return unanswered.isEmpty()
+                || (unanswered.size() < options.maxInFlight() && nextSequence - unanswered.first() < window);
+    }
+
     private boolean isIdle() {
         return unanswered.isEmpty() && waiting.isEmpty();
     }
@@ -229,7 +242,7 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     /** Returns the next waiting command that can be sent, or null. */
     private @Nullable Submission nextWaiting() {
         synchronized (lock) {
-            startsWaiting = !waiting.isEmpty() && unanswered.size() < options.maxInFlight();
+            startsWaiting = !waiting.isEmpty() && hasRoom();
             if (!startsWaiting) {
                 return null;
             }
@@ -353,6 +366,8 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
         /** The bytes of the last attempt. The node may keep this array in its log, so never write to it. */
         private volatile byte[] bytes = {};
 
+        private volatile long ahead;
+
         Submission(long reservedBytes) {
             this.reservedBytes = reservedBytes;
         }
@@ -361,6 +376,7 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
         private void encode(byte[] payload) {
             // A late reply may have ended this command. The bytes are then useless, but must still be valid.
             long acknowledged = Math.min(acknowledged(), sequence - 1);
+            ahead = sequence - acknowledged;
             bytes = SessionCommand.of(id, sequence, acknowledged, clock.epochMillis(), payload);
         }
 
@@ -391,6 +407,14 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
             } else {
                 ended(this);
                 result.completeExceptionally(GroupErrors.named(sender.group, unexpected(reply)));
+            }
+        }
+
+        @Override
+        void tooFarAhead() {
+            synchronized (lock) {
+                // A low limit must not slow this session for good, because an operator can raise it again.
+                window = Math.max(Math.min(window, ahead - 1), SessionLimits.DEFAULT.maxResultsPerSession());
             }
         }
 

@@ -236,6 +236,25 @@ final class SessionTest {
         assertThat(waiting).isCompletedWithValue("4#4");
     }
 
+    /** Each refused command pauses, and so becomes the oldest one. The session would never regain its rate. */
+    @Test
+    void afterARefusalCommandsThatAreTooFarAheadWaitWithoutPauses() {
+        int limit = SessionLimits.DEFAULT.maxResultsPerSession();
+        Session<String> session = open();
+        CompletableFuture<Boolean> late = new CompletableFuture<>();
+        group.next(apply -> late.thenApply(any -> apply.get()));
+        for (int i = 0; i <= limit; i++) {
+            CompletableFuture<String> unused = submit(session, "early");
+        }
+        int proposals = group.proposals();
+
+        List<CompletableFuture<String>> waiting = List.of(submit(session, "a"), submit(session, "b"));
+        assertThat(group.proposals()).isEqualTo(proposals);
+        assertThat(failure(submit(session, "c"))).hasMessageContaining("4 commands in progress");
+        late.complete(true);
+        assertThat(waiting).allMatch(each -> each.isDone() && !each.isCompletedExceptionally());
+    }
+
     @Test
     void anIdleSessionSendsKeepAlivesThatAcknowledgeItsLastResult() {
         Session<String> session = open();
