@@ -106,7 +106,7 @@ final class BankProcess {
     }
 
     private void deliver(long id, BankProgram.Notice notice) throws IOException {
-        if (run.hasFaults() && random.chance(0.1)) {
+        if ((run.hasFaults() && random.chance(0.1)) || (run.refusesTags() && notice instanceof BankProgram.Tagged)) {
             history.seen.add("listener fails");
             throw new IOException("The receiver is unreachable");
         }

@@ -57,6 +57,7 @@ final class TransactionRun {
         STEP_DOWN,
         CLOCK_JUMP,
         SHORT_SESSIONS,
+        REFUSED_TAGS,
         DROP_EVENT
     }
 
@@ -88,6 +89,11 @@ final class TransactionRun {
                 .filter(each -> !each.canCommit() && each != Ending.VARIES)
                 .filter(each -> random.chance(each == Ending.ENDS_JVM ? 0.2 : 0.7))
                 .forEach(endings::add);
+    }
+
+    /** Returns whether the events of the second release have no receiver yet, so that the first one meets them. */
+    boolean refusesTags() {
+        return hasFaults && faults.contains(Fault.REFUSED_TAGS);
     }
 
     boolean hasFaults() {
@@ -191,7 +197,7 @@ final class TransactionRun {
                 Folder empty = new Folder(NodeId.of(++lastId), new VirtualNode(network), Membership.NONE);
                 restart(victim, empty, victim.second);
             }
-            case OTHER_RELEASE -> restart(victim, victim.folder, !victim.second);
+            case OTHER_RELEASE, REFUSED_TAGS -> restart(victim, victim.folder, !victim.second);
             case PARTITION -> network.isolate(id);
             case MUTE -> network.mute(id);
             case SLOW_LINK -> network.delay(id, random.between(300, 550) * MILLI);
@@ -284,9 +290,7 @@ final class TransactionRun {
         // A restart or a new command could hide work that does not resume, so each occurs in only some seeds.
         if (random.chance(0.3)) {
             deploy(false);
-            if (random.chance(0.5)) {
-                awaitKnownEvents();
-            }
+            awaitKnownEvents();
         }
         if (random.chance(0.5)) {
             requireService();
