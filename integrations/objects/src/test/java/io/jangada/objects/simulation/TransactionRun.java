@@ -154,7 +154,9 @@ final class TransactionRun {
 
     private void call(BankProcess member) {
         member.process.run(() -> {
-            if (random.chance(0.2)) {
+            if (!hasFaults) {
+                return; // A straggler could come after the last read of the journal.
+            } else if (random.chance(0.2)) {
                 member.read(random.chance(0.6) ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL, random.chance(0.1));
                 return;
             }
