@@ -107,7 +107,7 @@ public final class EventPump {
     }
 
     private static boolean isNew(RowMap events, RowMap examined) {
-        return events.bytes() > 0 && events != examined;
+        return events.bytes() > 0 && !events.equals(examined);
     }
 
     /**
