@@ -60,7 +60,7 @@ final class Dialer {
     private boolean closed;
     private int attempts;
     /** The address of the current attempt. */
-    private InetSocketAddress dialed;
+    private volatile InetSocketAddress dialed;
 
     Dialer(Target target, ConnectionKind kind, TransportContext context, Events events) {
         this.target = target;
@@ -73,6 +73,11 @@ final class Dialer {
 
     EventLoop loop() {
         return loop;
+    }
+
+    /** Returns the address of the current attempt or connection. Thread-safe. */
+    InetSocketAddress dialed() {
+        return dialed;
     }
 
     boolean isClosed() {

@@ -44,6 +44,7 @@ final class PeerLink implements Dialer.Events {
     private final BulkLink bulk;
     private final Backoff backoff;
     private final Consumer<PeerLink> onReady;
+    private final Runnable onFailing;
     private volatile @Nullable OutgoingConnection ready;
     private final Set<MessageReceiver> informed = Collections.newSetFromMap(new IdentityHashMap<>());
     /** The reason why an existing group has refused the latest attempt. */
@@ -57,7 +58,8 @@ final class PeerLink implements Dialer.Events {
     private long readySinceNanos;
     private long endedAtNanos;
 
-    PeerLink(Dialer.Target target, TransportContext context, Consumer<PeerLink> onReady) {
+    PeerLink(Dialer.Target target, TransportContext context, Consumer<PeerLink> onReady, Runnable onFailing) {
+        this.onFailing = onFailing;
         this.onReady = onReady;
         this.peer = target.peer();
         this.target = target;
@@ -84,6 +86,11 @@ final class PeerLink implements Dialer.Events {
 
     boolean hasAddress(InetSocketAddress address) {
         return AddressText.same(target.address(), address);
+    }
+
+    /** Returns whether this link works, and has reached the peer at this address. Thread-safe. */
+    boolean isConnectedTo(InetSocketAddress address) {
+        return isReady() && AddressText.same(dialer.dialed(), address);
     }
 
     /** Returns whether messages can be sent. Thread-safe. */
@@ -210,6 +217,9 @@ final class PeerLink implements Dialer.Events {
         }
         if (outages > 0 && failures <= REPORTED_FAILURES && context.signs().seemsDead(peer, endedAtNanos)) {
             context.receivers().peerLost(peer, receiver -> receiver.peerUnreachable(peer));
+        }
+        if (failures == REPORTED_FAILURES) {
+            onFailing.run();
         }
         String count = failures == 1 ? "" : "; attempt " + failures + " in " + since(failingSinceNanos);
         // Log each outage at once and each reason once in 30 s, and limit the lines for many short outages.

@@ -182,6 +182,12 @@ final class Peers {
             }
             return;
         }
+        PeerLink current = peer.link;
+        if (current != null && current.isConnectedTo(address)) {
+            // A second connection would replace this one at the peer, and lose the messages in it.
+            endTrial(peer);
+            return;
+        }
         if (previous != null) {
             if (previous.hasAddress(address)) {
                 return;
@@ -193,18 +199,27 @@ final class Peers {
                             suffix -> LOG.info("node {} has moved to {}{}", peer.id, AddressText.of(address), suffix));
         }
         endTrial(peer);
-        PeerLink current = peer.link;
         if (current != null && current.hasAddress(address) && current.isReady()) {
             return;
         }
         context.directory().moved(peer.id);
-        PeerLink link =
-                new PeerLink(new Dialer.Target(peer.id, address, ownAddress), context, ready -> adopt(peer, ready));
+        PeerLink link = new PeerLink(
+                new Dialer.Target(peer.id, address, ownAddress),
+                context,
+                ready -> adopt(peer, ready),
+                () -> reconsider(peer));
         peer.trial = link;
         if (current == null || !current.isReady() || known == null) {
             adopt(peer, link);
         }
         link.start();
+    }
+
+    /** A link with an outdated address stays only while it works. */
+    private synchronized void reconsider(Peer peer) {
+        if (!closed && peer.member) {
+            connect(peer);
+        }
     }
 
     /** Replaces the link of a peer by its trial. */

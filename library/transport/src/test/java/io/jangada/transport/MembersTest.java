@@ -121,6 +121,32 @@ class MembersTest {
         }
     }
 
+    /** A second connection would replace it, and lose the answer to the change of the address. */
+    @Test
+    void aConnectionStaysWhenTheMembershipGetsTheAddressThatItUses() throws Exception {
+        Recorder at1 = new Recorder();
+        Recorder at2 = new Recorder();
+        String old = FreePorts.addresses(1).get(0);
+        try (TcpTransport t1 = alone(N1, at1)) {
+            String moved;
+            try (TcpTransport t2 = start(Net.config(N2, Map.of()).withIncarnation(7), at2)) {
+                moved = at(t2).address();
+                Membership current = Membership.ofVoters(Map.of(N1, at(t1), N2, new MemberInfo(moved, 0, 7)));
+                t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), N2, new MemberInfo(old, 0, 7))));
+                t2.members(GROUP, current);
+                assertThat(at1.nextConnected()).isEqualTo(N2);
+
+                t1.members(GROUP, current);
+                for (int round = 1; round <= 200; round++) {
+                    t1.send(GROUP, heartbeat(N1, N2, round));
+                    assertThat(at2.nextMessage()).isEqualTo(heartbeat(N1, N2, round));
+                }
+                assertThat(t1.stats().connectionsOpened()).isOne();
+            }
+            log.await("node 2 has moved to " + moved);
+        }
+    }
+
     @Test
     void anAddressThatWorksIsNotGivenUpForOneThatDoesNot() throws Exception {
         Recorder at1 = new Recorder();
