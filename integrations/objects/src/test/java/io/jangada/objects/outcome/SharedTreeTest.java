@@ -38,7 +38,7 @@ final class SharedTreeTest {
         for (long i = 0; i < count; i++) {
             tree = tree.with(RowMap.keyOf(count + i), i).with(RowMap.keyOf(count - 1 - i), i);
         }
-        for (long i = 1; i < 2 * count; i++) {
+        for (long i = 1; i < 2L * count; i++) {
             tree = tree.with(RowMap.keyOf(i), null);
         }
         assertThat(tree).containsOnlyKeys(RowMap.keyOf(0));

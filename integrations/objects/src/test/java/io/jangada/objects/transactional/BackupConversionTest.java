@@ -97,9 +97,9 @@ final class BackupConversionTest {
         Shop shop = member.read(state -> state).join();
         LocalDate date = LocalDate.of(2020, 2, 29);
         assertThat(shop.customers).containsOnlyKeys("ana", "bo");
-        assertThat(shop.customers.get("bo").spent).hasToString("3.00");
-        assertThat(shop.customers.get("bo").bought).containsExactly("tea", "p\u00e3o");
-        assertThat(shop.customers.get("ana").picture).containsExactly(1, 2);
+        assertThat(requireNonNull(shop.customers.get("bo")).spent).hasToString("3.00");
+        assertThat(requireNonNull(shop.customers.get("bo")).bought).containsExactly("tea", "p\u00e3o");
+        assertThat(requireNonNull(shop.customers.get("ana")).picture).containsExactly(1, 2);
         assertThat(shop.sales).isEqualTo(Map.of(new Day(date, Speed.SLOW), 0.2, new Day(date, Speed.FAST), 0.1));
         assertThat(shop.orders).isEqualTo(Map.of(0L, ORDERS.get(0), 1L, ORDERS.get(1), 2L, ORDERS.get(2)));
         assertThat(shop.items).isEqualTo(Map.of("tea", true, "milk", true, "p\u00e3o", true));

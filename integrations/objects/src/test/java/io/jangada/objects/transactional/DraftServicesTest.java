@@ -170,9 +170,9 @@ final class DraftServicesTest {
         }
     }
 
-    record Fail(UUID id, String error) implements Command<Jobs, @Nullable Void> {
+    record Fail(UUID id, String error) implements Command<Jobs, Void> {
         @Override
-        public @Nullable Void applyTo(Jobs queue, CommandContext context) {
+        public Void applyTo(Jobs queue, CommandContext context) {
             Job job = requireNonNull(queue.jobs.get(id));
             requireNonNull(queue.byWorker.get(job.worker)).remove(id);
             job.errors.add(error);
@@ -306,7 +306,7 @@ final class DraftServicesTest {
 
         await(() -> seats.read(state -> state.holds.size()).join() == 1);
         Show show =
-                requireNonNull(seats.read(state -> state.shows.get("Hamlet")).join());
+                seats.read(state -> requireNonNull(state.shows.get("Hamlet"))).join();
         assertThat(show.taken.keySet()).isEqualTo(two);
         assertThat(show.day + " " + show.zone).isEqualTo("2027-02-01 Europe/Lisbon");
     }

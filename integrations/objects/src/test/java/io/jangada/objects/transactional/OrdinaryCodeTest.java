@@ -253,7 +253,8 @@ final class OrdinaryCodeTest {
 
         await(() -> succeeds(board.execute(new Remove(0))));
         assertThat(HANGS).hasValue(1);
-        assertThat(board.read(state -> state.names.get(1)).join()).isEqualTo("ana");
+        assertThat(board.read(state -> requireNonNull(state.names.get(1))).join())
+                .isEqualTo("ana");
     }
 
     private static boolean succeeds(CompletableFuture<?> call) {

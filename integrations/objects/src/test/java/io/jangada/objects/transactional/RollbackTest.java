@@ -265,7 +265,8 @@ final class RollbackTest {
         Replicated<One.Shop> older = group.start(0, one());
         assertThat(failureOf(older.execute(new One.Buy(1)))).hasMessageContaining("does not know Status.PAID");
         assertThat(failureOf(older.execute(new One.Buy(2)))).hasMessageContaining("orders[].cents");
-        assertThat(failureOf(older.read(shop -> shop.orders.get(1)))).isInstanceOf(CommandRejectedException.class);
+        assertThat(failureOf(older.read(shop -> requireNonNull(shop.orders.get(1)))))
+                .isInstanceOf(CommandRejectedException.class);
         await(() -> System.currentTimeMillis() > dueMillis);
         assertThat(older.execute(new One.Buy(3)).join()).isEqualTo(1);
         assertThat(older.pendingEvents(9).join())
@@ -276,7 +277,9 @@ final class RollbackTest {
         await(() -> !paid.isEmpty()
                 && again.read(shop -> shop.settings.containsKey("reminders")).join());
         assertThat(paid).containsOnly(new Two.Paid(1));
-        assertThat(again.read(shop -> shop.settings.get("reminders")).join()).isEqualTo("x");
+        assertThat(again.read(shop -> requireNonNull(shop.settings.get("reminders")))
+                        .join())
+                .isEqualTo("x");
         assertThat(again.read(shop -> requireNonNull(shop.orders.get(2L)).cents).join())
                 .isEqualTo(1L << 40);
     }
@@ -344,7 +347,7 @@ final class RollbackTest {
         group.start(0, one()).execute(new One.Buy(1)).join();
 
         assertThat(failureOf(group.start(0, Replicated.transactional(Three.Shop::new))
-                        .read(shop -> shop.orders.get("1"))))
+                        .read(shop -> requireNonNull(shop.orders.get("1")))))
                 .hasMessageContaining("as a Table of integer, but this release as a Table of string");
     }
 }

@@ -48,7 +48,7 @@ final class OutsideTestsTest {
 
         @Test
         void usesAnInternalInALambda() {
-            assertThat(Tools.id()).matches(any -> !any.toString().equals(new LongQueue().toString()));
+            assertThat(Tools.id()).matches(any -> new LongQueue().size() == 0);
         }
 
         @Test
