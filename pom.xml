@@ -761,8 +761,7 @@
         <jangada.test.limit>PT2H</jangada.test.limit>
         <!-- Each planted bug loads a copy of the classes. Their code exceeds the 48 MiB of the short runs. -->
         <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options" -XX:ReservedCodeCacheSize=1g</jangada.test.jit>
-        <!-- Tests of upgrades declare the same class for two releases in one file. -->
-        <jangada.test.checks>${jangada.checks} -Xep:SameNameButDifferent:OFF</jangada.test.checks>
+        <jangada.test.checks>${jangada.checks}</jangada.test.checks>
       </properties>
     </profile>
     <profile>

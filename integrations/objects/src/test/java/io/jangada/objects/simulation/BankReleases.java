@@ -55,8 +55,8 @@ final class BankReleases {
 
         static final class Bank implements Ledger {
             final Map<Long, BankProgram.Receipt> journal = new Table<>();
-            final Map<Integer, Balance> accounts = new Table<>();
-            final Map<Integer, Card> cards = new Table<>();
+            final Map<Integer, First.Balance> accounts = new Table<>();
+            final Map<Integer, First.Card> cards = new Table<>();
             int position;
             String text = "";
 
@@ -71,7 +71,7 @@ final class BankReleases {
             }
 
             @Override
-            public Map<Integer, Balance> accounts() {
+            public Map<Integer, First.Balance> accounts() {
                 return accounts;
             }
 
@@ -82,12 +82,12 @@ final class BankReleases {
 
             @Override
             public long add(int account, int cents) {
-                return accounts.computeIfAbsent(account, any -> new Balance()).cents += cents;
+                return accounts.computeIfAbsent(account, any -> new First.Balance()).cents += cents;
             }
 
             @Override
             public void putCard(int account, long token) {
-                cards.put(account, new Card(token));
+                cards.put(account, new First.Card(token));
             }
 
             @Override
@@ -126,8 +126,8 @@ final class BankReleases {
 
         static final class Bank implements Ledger {
             final Map<Long, BankProgram.Receipt> journal = new Table<>();
-            final Map<Integer, Balance> accounts = new Table<>();
-            final Map<Integer, Card> cards = new Table<>();
+            final Map<Integer, Second.Balance> accounts = new Table<>();
+            final Map<Integer, Second.Card> cards = new Table<>();
             final Map<Integer, Long> tags = new Table<>();
             long position;
             long lastTag = 1;
@@ -148,7 +148,7 @@ final class BankReleases {
             }
 
             @Override
-            public Map<Integer, Balance> accounts() {
+            public Map<Integer, Second.Balance> accounts() {
                 return accounts;
             }
 
@@ -159,14 +159,14 @@ final class BankReleases {
 
             @Override
             public long add(int account, int cents) {
-                Balance balance = accounts.computeIfAbsent(account, any -> new Balance());
+                Second.Balance balance = accounts.computeIfAbsent(account, any -> new Second.Balance());
                 balance.bookings++;
                 return balance.cents += cents;
             }
 
             @Override
             public void putCard(int account, long token) {
-                cards.put(account, new Card(token, -token));
+                cards.put(account, new Second.Card(token, -token));
             }
 
             @Override

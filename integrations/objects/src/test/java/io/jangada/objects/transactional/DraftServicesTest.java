@@ -86,7 +86,7 @@ final class DraftServicesTest {
         }
 
         final Map<UUID, Task> tasks = new Table<>();
-        final Map<Double, Mail> rules = new Table<>();
+        final Map<Double, FirstDraft.Mail> rules = new Table<>();
         final Map<String, String> names = new ConcurrentHashMap<>();
         final Deque<String> audit = new ArrayDeque<>();
         final AtomicLong ids = new AtomicLong();

@@ -38,32 +38,34 @@ final class RollbackTest {
         record Stock(int amount) {}
 
         static final class Order {
-            Status status = Status.OPEN;
+            One.Status status = One.Status.OPEN;
             int cents;
-            final List<Line> lines = new ArrayList<>();
+            final List<One.Line> lines = new ArrayList<>();
         }
 
         static final class Shop {
-            final Map<Integer, Order> orders = new Table<>();
-            final Map<String, Stock> stock = new Table<>();
+            final Map<Integer, One.Order> orders = new Table<>();
+            final Map<String, One.Stock> stock = new Table<>();
             int sold;
         }
 
-        record Buy(int order) implements Command<Shop, Integer> {
+        record Buy(int order) implements Command<One.Shop, Integer> {
             @Override
-            public Integer applyTo(Shop shop, CommandContext context) {
-                Order found = shop.orders.computeIfAbsent(order, any -> new Order());
-                found.lines.add(0, new Line("tea", 1));
+            public Integer applyTo(One.Shop shop, CommandContext context) {
+                One.Order found = shop.orders.computeIfAbsent(order, any -> new One.Order());
+                found.lines.add(0, new One.Line("tea", 1));
                 found.cents += 5;
-                shop.stock.merge("tea", new Stock(-1), (old, one) -> new Stock(old.amount - 1));
+                shop.stock.merge("tea", new One.Stock(-1), (old, one) -> new One.Stock(old.amount - 1));
                 return ++shop.sold;
             }
         }
 
-        record DoubleLines(int order) implements Command<Shop, Boolean> {
+        record DoubleLines(int order) implements Command<One.Shop, Boolean> {
             @Override
-            public Boolean applyTo(Shop shop, CommandContext context) {
-                requireNonNull(shop.orders.get(order)).lines.replaceAll(line -> new Line(line.item, 2 * line.amount));
+            public Boolean applyTo(One.Shop shop, CommandContext context) {
+                requireNonNull(shop.orders.get(order))
+                        .lines
+                        .replaceAll(line -> new One.Line(line.item, 2 * line.amount));
                 return true;
             }
         }
@@ -82,15 +84,15 @@ final class RollbackTest {
         record Paid(long order) {}
 
         static final class Order {
-            Status status = Status.OPEN;
+            Two.Status status = Two.Status.OPEN;
             long cents;
             String channel = "web";
-            final List<Line> lines = new ArrayList<>();
+            final List<Two.Line> lines = new ArrayList<>();
         }
 
         static final class Shop {
-            final Map<Long, Order> orders = new Table<>();
-            final Map<String, Stock> stock = new Table<>();
+            final Map<Long, Two.Order> orders = new Table<>();
+            final Map<String, Two.Stock> stock = new Table<>();
             final Map<String, String> settings = new Table<>();
             long sold;
             String owner = "unowned";
@@ -100,33 +102,33 @@ final class RollbackTest {
             }
         }
 
-        record Buy(long order, @Nullable String note) implements Command<Shop, Long> {
+        record Buy(long order, @Nullable String note) implements Command<Two.Shop, Long> {
             @Override
-            public Long applyTo(Shop shop, CommandContext context) {
-                Order found = shop.orders.computeIfAbsent(order, any -> new Order());
-                found.lines.add(new Line("cake", 1, note));
+            public Long applyTo(Two.Shop shop, CommandContext context) {
+                Two.Order found = shop.orders.computeIfAbsent(order, any -> new Two.Order());
+                found.lines.add(new Two.Line("cake", 1, note));
                 found.channel = "phone";
-                shop.stock.merge("tea", new Stock(0, "top"), (old, one) -> new Stock(old.amount, "top"));
+                shop.stock.merge("tea", new Two.Stock(0, "top"), (old, one) -> new Two.Stock(old.amount, "top"));
                 shop.settings.put("theme", "dark");
                 shop.owner = "ana";
                 return ++shop.sold;
             }
         }
 
-        record Pay(long order) implements Command<Shop, Boolean> {
+        record Pay(long order) implements Command<Two.Shop, Boolean> {
             @Override
-            public Boolean applyTo(Shop shop, CommandContext context) {
-                shop.orders.computeIfAbsent(order, any -> new Order()).status = Status.PAID;
-                shop.orders.computeIfAbsent(order + 1, any -> new Order()).cents = 1L << 40;
+            public Boolean applyTo(Two.Shop shop, CommandContext context) {
+                shop.orders.computeIfAbsent(order, any -> new Two.Order()).status = Two.Status.PAID;
+                shop.orders.computeIfAbsent(order + 1, any -> new Two.Order()).cents = 1L << 40;
                 context.emit(new Paid(order));
                 context.schedule("remind", context.now().plusSeconds(1), new Remind());
                 return true;
             }
         }
 
-        record Remind() implements Command<Shop, Boolean> {
+        record Remind() implements Command<Two.Shop, Boolean> {
             @Override
-            public Boolean applyTo(Shop shop, CommandContext context) {
+            public Boolean applyTo(Two.Shop shop, CommandContext context) {
                 shop.settings.merge("reminders", "x", String::concat);
                 return true;
             }
@@ -168,18 +170,18 @@ final class RollbackTest {
     static final class Four {
         sealed interface Payment {}
 
-        record Open(int cents) implements Payment {}
+        record Open(int cents) implements Four.Payment {}
 
-        record Settled(int cents) implements Payment {}
+        record Settled(int cents) implements Four.Payment {}
 
         static final class Till {
-            final Map<Integer, Payment> payments = new Table<>();
+            final Map<Integer, Four.Payment> payments = new Table<>();
         }
 
-        record Settle() implements Command<Till, Boolean> {
+        record Settle() implements Command<Four.Till, Boolean> {
             @Override
-            public Boolean applyTo(Till till, CommandContext context) {
-                till.payments.replaceAll((key, old) -> old instanceof Open open ? new Settled(open.cents) : old);
+            public Boolean applyTo(Four.Till till, CommandContext context) {
+                till.payments.replaceAll((key, old) -> old instanceof Four.Open open ? new Settled(open.cents) : old);
                 return true;
             }
         }
@@ -188,18 +190,18 @@ final class RollbackTest {
     static final class Five {
         sealed interface Payment {}
 
-        record Open(int cents, String voucher) implements Payment {}
+        record Open(int cents, String voucher) implements Five.Payment {}
 
-        record Settled(int cents, String voucher) implements Payment {}
+        record Settled(int cents, String voucher) implements Five.Payment {}
 
         static final class Till {
-            final Map<Integer, Payment> payments = new Table<>();
+            final Map<Integer, Five.Payment> payments = new Table<>();
         }
 
-        record Begin() implements Command<Till, Boolean> {
+        record Begin() implements Command<Five.Till, Boolean> {
             @Override
-            public Boolean applyTo(Till till, CommandContext context) {
-                return till.payments.put(1, new Open(5, "spring")) == null;
+            public Boolean applyTo(Five.Till till, CommandContext context) {
+                return till.payments.put(1, new Five.Open(5, "spring")) == null;
             }
         }
     }

@@ -135,20 +135,20 @@ final class ReleasedApiTest {
 
     interface Old {
         sealed interface Shape {
-            record Dot(int x) implements Shape {}
+            record Dot(int x) implements Old.Shape {}
         }
     }
 
     /** Has all members of {@link Old}. */
     interface New {
         sealed interface Shape {
-            record Dot(int x, int y) implements Shape {
+            record Dot(int x, int y) implements New.Shape {
                 public Dot(int x) {
                     this(x, 0);
                 }
             }
 
-            record Line() implements Shape {}
+            record Line() implements New.Shape {}
         }
     }
 
