@@ -16,9 +16,9 @@ final class InheritedWork {
     private final long startMillis;
     private int left = MAX_COMMANDS;
 
-    InheritedWork(ObjectVersion version, long startMillis) {
-        this.lastRunning = version.head.running();
-        this.lastRequest = version.requests.last();
+    InheritedWork(OutcomeMachine machine, long term, long startMillis) {
+        this.lastRunning = machine.version().head.running();
+        this.lastRequest = machine.lastRequestBefore(term);
         this.startMillis = startMillis;
     }
 

@@ -58,14 +58,25 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         default void changed() {}
     }
 
+    /** The term of the latest request, and the highest number from before that term. */
+    private record TermStart(long term, long lastRequest) {}
+
     public final ModeCheck mode = new ModeCheck();
     final List<Observer> observers = new CopyOnWriteArrayList<>();
     private final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(new Requests(), ResultCodec.BYTES);
     private volatile ObjectVersion version = ObjectVersion.EMPTY;
+    private volatile TermStart termStart = new TermStart(0, 0);
 
     /** Returns the latest version. Thread-safe. */
     public ObjectVersion version() {
         return version;
+    }
+
+    /** Returns the highest number of a request from before the current term. Thread-safe. */
+    long lastRequestBefore(long term) {
+        long last = version.requests.last(); // Read first, because a request changes it after termStart.
+        TermStart start = termStart;
+        return start.term == term ? start.lastRequest : last;
     }
 
     /** Runs a short task after each batch of entries, and after a restore. Thread-safe. */
@@ -214,6 +225,9 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
                 return CommandEffect.reply(
                         CommandEffect.OVERLOADED,
                         "32 MiB of commands wait for the leader, and this one had no effect. Send fewer at once");
+            }
+            if (term != termStart.term) {
+                termStart = new TermStart(term, version.requests.last());
             }
             long perMilli = ObjectVersion.NUMBERS_PER_MILLI;
             version = version.withRequests(

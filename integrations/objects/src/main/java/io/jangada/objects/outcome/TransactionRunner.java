@@ -102,8 +102,8 @@ public final class TransactionRunner {
         this.bounds = bounds;
         this.deadline = deadline;
         this.surroundings = surroundings;
-        this.inherited =
-                new InheritedWork(machine.version(), surroundings.clock().epochMillis());
+        this.inherited = new InheritedWork(
+                machine, leadership.term(), surroundings.clock().epochMillis());
     }
 
     /** Looks for work, in another thread. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -29,6 +30,7 @@ final class TransactionRunnerTest {
     private final OutcomeMachine machine = new OutcomeMachine();
     private final Deque<Proposal> proposals = new ArrayDeque<>();
     private long index;
+    private long logTerm = 1;
     private long sequence;
 
     TransactionRunnerTest() {
@@ -36,7 +38,7 @@ final class TransactionRunnerTest {
     }
 
     private SessionReply<byte[]> apply(byte[] entry) {
-        return machine.apply(++index, 1, entry);
+        return machine.apply(++index, logTerm, entry);
     }
 
     private long request(String letter) {
@@ -124,6 +126,26 @@ final class TransactionRunnerTest {
 
         assertThat(runs).isEmpty();
         assertThat(machine.version().replyTo(number)).asString().contains("Two leaders have stopped");
+    }
+
+    @Test
+    void aLateRunnerAnnouncesOnlyTheRequestsOfEarlierTerms() {
+        request("a");
+        logTerm = 2;
+        request("b");
+        Map<String, Boolean> announced = new TreeMap<>();
+
+        lead(2, letter -> announced.put(letter, isFirstAnnounced(letter)));
+        for (int i = 0; i < 5; i++) {
+            commitNext();
+        }
+
+        assertThat(announced).isEqualTo(Map.of("a", true, "b", false));
+    }
+
+    private boolean isFirstAnnounced(String letter) {
+        PendingWork first = requireNonNull(PendingWork.requestAfter(machine.version(), 0));
+        return first.id.equals(machine.version().head.running()) && new String(first.request, UTF_8).endsWith(letter);
     }
 
     private final class Term implements Leadership<SessionReply<byte[]>> {
