@@ -72,9 +72,10 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         return version;
     }
 
-    /** Returns the highest number of a request from before the current term. Thread-safe. */
+    /** Returns the highest request number from before this term, which must be the current one. Thread-safe. */
     long lastRequestBefore(long term) {
-        long last = version.requests.last(); // Read first, because a request changes it after termStart.
+        // A request sets termStart before version, so this method reads them in the opposite order.
+        long last = version.requests.last();
         TermStart start = termStart;
         return start.term == term ? start.lastRequest : last;
     }
