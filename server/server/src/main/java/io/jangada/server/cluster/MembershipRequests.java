@@ -89,7 +89,8 @@ public final class MembershipRequests {
         MembershipAt now = status.raft().membership();
         boolean there = now.membership().isMember(added) && status.raft().commitIndex() >= now.index();
         if (there) {
-            done.complete(now);
+            // A committed joint membership always ends, but a follower may not have the entry for that yet.
+            done.complete(new MembershipAt(now.index(), now.membership().leaveJoint()));
         }
         return there;
     }
