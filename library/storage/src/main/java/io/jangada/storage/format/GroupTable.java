@@ -1,6 +1,5 @@
 package io.jangada.storage.format;
 
-import io.jangada.storage.file.Zeros;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,38 +24,71 @@ public record GroupTable(long from, long lastReplica, List<TableRow> rows) {
         return from == ALL;
     }
 
-    /**
-     * Writes the record to the target, whose position must be a multiple of 8.
-     *
-     * @param binding see {@link RecordHeader#encode}
-     */
-    public void encode(ByteBuffer target, long sequence, long durable, long binding) {
-        int at = target.position();
-        int bodyAt = at + RecordHeader.BYTES;
-        target.position(bodyAt);
-        byte[] encoded = new byte[TableRow.MAX_BYTES];
-        rows.forEach(row -> target.put(encoded, 0, row.encode(encoded)));
-        int length = target.position() - bodyAt;
-        Zeros.put(target, at + RecordHeader.sizeOf(length) - target.position());
-        int checksum = Checksum.of(target, bodyAt, length);
-        new RecordHeader(
-                        length,
-                        checksum,
-                        sequence,
-                        durable,
-                        from,
-                        lastReplica,
-                        rows.size(),
-                        RecordHeader.TABLE,
-                        LogSummary.EMPTY)
-                .encode(target, at, binding);
+    public Encoded encoded() {
+        return new Encoded(
+                from, lastReplica, rows.stream().map(TableRow::encode).toArray(byte[][]::new));
     }
 
-    /** Returns this table as the first record of a segment, between position and limit. It proves nothing durable. */
-    public ByteBuffer asFirstRecord(SegmentHeader segment) {
-        ByteBuffer bytes = ByteBuffer.allocate(maxSize(rows.size()));
-        encode(bytes, segment.firstSequence(), 0, segment.segmentId() + SegmentHeader.FIRST_RECORD_AT);
-        return bytes.flip();
+    /** A table for writing. Successive tables share the bytes of each row that has not changed. */
+    public static final class Encoded {
+        private final long from;
+        private final long lastReplica;
+        private final byte[][] rows;
+
+        public Encoded(long from, long lastReplica, byte[][] rows) {
+            this.from = from;
+            this.lastReplica = lastReplica;
+            this.rows = rows;
+        }
+
+        public int maxSize() {
+            return GroupTable.maxSize(rows.length);
+        }
+
+        public boolean isComplete() {
+            return from == ALL;
+        }
+
+        /**
+         * Writes the record to the target, whose position must be a multiple of 8.
+         *
+         * @param binding see {@link RecordHeader#encode}
+         */
+        public void write(ByteBuffer target, long sequence, long durable, long binding) {
+            int length = 0;
+            for (byte[] row : rows) {
+                length += row.length;
+            }
+            byte[] padded = new byte[RecordHeader.sizeOf(length) - RecordHeader.BYTES];
+            int end = 0;
+            for (byte[] row : rows) {
+                System.arraycopy(row, 0, padded, end, row.length);
+                end += row.length;
+            }
+            int at = target.position();
+            target.position(at + RecordHeader.BYTES).put(padded);
+            int checksum = Checksum.of(target, at + RecordHeader.BYTES, length);
+            new RecordHeader(
+                            length,
+                            checksum,
+                            sequence,
+                            durable,
+                            from,
+                            lastReplica,
+                            rows.length,
+                            RecordHeader.TABLE,
+                            LogSummary.EMPTY)
+                    .encode(target, at, binding);
+        }
+
+        /**
+         * Returns this table as the first record of a segment, between position and limit. It proves nothing durable.
+         */
+        public ByteBuffer asFirstRecord(SegmentHeader segment) {
+            ByteBuffer bytes = ByteBuffer.allocate(maxSize());
+            write(bytes, segment.firstSequence(), 0, segment.segmentId() + SegmentHeader.FIRST_RECORD_AT);
+            return bytes.flip();
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Promised;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * The state of one group in a {@link GroupTable}. It has the function that a {@link Mark} has in the log of one node.
@@ -43,8 +44,8 @@ public record TableRow(
         return new RecordHeader(0, 0, last.sequence(), last.synced(), 0, 0, 0, markFlags, summary);
     }
 
-    /** Writes this row to the start of the array, and returns its length. */
-    int encode(byte[] target) {
+    public byte[] encode() {
+        byte[] target = new byte[MAX_BYTES];
         int at = put(target, 0, flags | (promised.isNothing() ? 0 : RecordHeader.PROMISED));
         at = put(target, at, last.replica());
         at = put(target, at, last.sequence());
@@ -63,7 +64,9 @@ public record TableRow(
         at = put(target, at, summary.truncation().index());
         at = put(target, at, summary.truncation().before());
         at = put(target, at, committed);
-        return promised.isNothing() ? at : put(target, put(target, at, promised.certain()), promised.possible());
+        return Arrays.copyOf(
+                target,
+                promised.isNothing() ? at : put(target, put(target, at, promised.certain()), promised.possible()));
     }
 
     private static int put(byte[] target, int at, LogPosition position) {

@@ -115,7 +115,9 @@ public final class Recovery {
             List<TableRow> rows = groups.stream().map(RecoveredGroup::row).toList();
             int tableBytes = GroupTable.maxSize(rows.size());
             SegmentHeader header = nextHeader(scan, tableBytes, LogSummary.EMPTY, Promised.NOTHING, false);
-            ByteBuffer table = new GroupTable(GroupTable.ALL, replay.lastReplica(), rows).asFirstRecord(header);
+            ByteBuffer table = new GroupTable(GroupTable.ALL, replay.lastReplica(), rows)
+                    .encoded()
+                    .asFirstRecord(header);
             segment = continueInNewSegment(scan, header, table);
             end = SegmentHeader.FIRST_RECORD_AT + (long) table.remaining();
             nextSequence++;

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The state of one group in a shared log. The lock of the shared log guards it, except for the index. */
 public final class ReplicaLog {
@@ -39,6 +40,9 @@ public final class ReplicaLog {
     long lastRecord;
     /** The number of the sync that completes the creation of this replica. */
     long createdWithSync;
+
+    /** The row in the next table; null if it must be encoded again. */
+    byte @Nullable [] encoded;
 
     private volatile boolean damaged;
 
@@ -131,15 +135,22 @@ public final class ReplicaLog {
         return new GroupPrefix(number, head.sequence(), head.synced());
     }
 
-    TableRow row() {
-        return new TableRow(
-                prefix(),
-                group,
-                folderId,
-                head.summary(),
-                head.promised(),
-                head.committed(),
-                flags | head.stateFlags());
+    /** Returns the encoded row. A changed replica keeps none, because its sync changes the row again. */
+    byte[] row() {
+        byte[] known = encoded;
+        if (known == null) {
+            known = new TableRow(
+                            prefix(),
+                            group,
+                            folderId,
+                            head.summary(),
+                            head.promised(),
+                            head.committed(),
+                            flags | head.stateFlags())
+                    .encode();
+            encoded = changed ? null : known;
+        }
+        return known;
     }
 
     /**

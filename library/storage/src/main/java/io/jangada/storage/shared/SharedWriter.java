@@ -338,13 +338,12 @@ public final class SharedWriter implements Closeable {
 
     private void finishWrite() throws IOException {
         int padding = (int) (Blocks.roundUp(segments.end()) - segments.end());
-        GroupTable table = tables.next(segments.end() + padding - segments.durable());
-        ByteBuffer bytes =
-                segments.reserve(padding + GroupTable.maxSize(table.rows().size()));
+        GroupTable.Encoded table = tables.next(segments.end() + padding - segments.durable());
+        ByteBuffer bytes = segments.reserve(padding + table.maxSize());
         Zeros.put(bytes, padding);
         long position = segments.end();
         long sequence = nextSequence++;
-        table.encode(bytes, sequence, synced, segments.header().segmentId() + position);
+        table.write(bytes, sequence, synced, segments.header().segmentId() + position);
         writtenBytes.addAndGet(segments.end() - segments.durable());
         segments.sync(null);
         syncs.incrementAndGet();
@@ -357,7 +356,7 @@ public final class SharedWriter implements Closeable {
         tableWritten(table, sequence, segments.end() - position);
     }
 
-    private void tableWritten(GroupTable table, long sequence, long bytes) {
+    private void tableWritten(GroupTable.Encoded table, long sequence, long bytes) {
         proven = synced;
         synced = sequence;
         tables.written(table, sequence, bytes, segments.header().number());
@@ -382,7 +381,7 @@ public final class SharedWriter implements Closeable {
                 LogSummary.EMPTY,
                 Promised.NOTHING,
                 0);
-        GroupTable table = tables.complete();
+        GroupTable.Encoded table = tables.complete();
         ByteBuffer record = table.asFirstRecord(header);
         segments.startNext(header, record);
         writtenBytes.addAndGet(record.remaining());

@@ -1,11 +1,8 @@
 package io.jangada.storage.shared;
 
 import io.jangada.storage.format.GroupTable;
-import io.jangada.storage.format.TableRow;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -48,6 +45,7 @@ final class TablePlan {
 
     /** Records the first change of a replica in the current write. */
     void changed(ReplicaLog replica) {
+        replica.encoded = null;
         recent.remove(replica);
         recent.add(replica);
     }
@@ -72,23 +70,26 @@ final class TablePlan {
     }
 
     /** Returns the table for the end of a write with this number of bytes. */
-    GroupTable next(long writeBytes) {
+    GroupTable.Encoded next(long writeBytes) {
         bytesUntilComplete -= writeBytes;
         return all.size() <= CHEAP_ROWS || bytesUntilComplete <= 0 ? complete() : tableOf(recentFrom, recent);
     }
 
-    GroupTable complete() {
+    GroupTable.Encoded complete() {
         return tableOf(GroupTable.ALL, all);
     }
 
-    private GroupTable tableOf(long from, Set<ReplicaLog> replicas) {
-        List<TableRow> rows = new ArrayList<>(replicas.size());
-        replicas.forEach(replica -> rows.add(replica.row()));
-        return new GroupTable(from, lastReplica, rows);
+    private GroupTable.Encoded tableOf(long from, Set<ReplicaLog> replicas) {
+        byte[][] rows = new byte[replicas.size()][];
+        int next = 0;
+        for (ReplicaLog replica : replicas) {
+            rows[next++] = replica.row();
+        }
+        return new GroupTable.Encoded(from, lastReplica, rows);
     }
 
     /** Records that a table with this sequence number and length is durable in this segment. */
-    void written(GroupTable table, long sequence, long bytes, long segment) {
+    void written(GroupTable.Encoded table, long sequence, long bytes, long segment) {
         lastWasComplete = table.isComplete();
         if (lastWasComplete) {
             bytesUntilComplete = GROWTH * bytes;

@@ -1,10 +1,13 @@
 package io.jangada.storage.shared;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
 import io.jangada.storage.format.GroupTable;
+import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.format.TableRow;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,14 +30,18 @@ class TablePlanTest {
             ReplicaLog writer = replicas.get(random.nextInt(replicas.size()));
             writer.changedWith = sequence;
             plan.changed(writer);
-            GroupTable table = plan.next(100);
+            GroupTable.Encoded encoded = plan.next(100);
+            ByteBuffer bytes = ByteBuffer.allocate(encoded.maxSize());
+            encoded.write(bytes, sequence, 0, 0);
+            RecordHeader header = requireNonNull(RecordHeader.decode(bytes, 0, 0));
+            GroupTable table = GroupTable.decode(header, bytes.slice(RecordHeader.BYTES, header.bodyLength()));
             assertThat(table.rows())
                     .map(TableRow::group)
                     .containsAll(replicas.stream()
                             .filter(replica -> replica.changedWith >= table.from())
                             .map(ReplicaLog::group)
                             .toList());
-            plan.written(table, sequence, 4_096, 1);
+            plan.written(encoded, sequence, 4_096, 1);
             partial += table.isComplete() ? 0 : 1;
         }
         assertThat(partial).isGreaterThan(400);
