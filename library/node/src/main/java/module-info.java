@@ -3,7 +3,6 @@ module io.jangada.node {
     requires transitive io.jangada.api;
     requires static transitive org.jspecify;
     requires jdk.jfr;
-    requires org.jctools.core;
     requires org.slf4j;
 
     exports io.jangada.node;

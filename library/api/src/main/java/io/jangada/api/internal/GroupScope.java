@@ -8,14 +8,13 @@ import org.jspecify.annotations.Nullable;
  * must name its group.
  */
 public final class GroupScope implements AutoCloseable {
-    private static final ThreadLocal<@Nullable GroupId> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable GroupScope> CURRENT = new ThreadLocal<>();
 
-    private static final GroupScope OUTERMOST = new GroupScope(null);
+    private final @Nullable GroupScope previous = CURRENT.get();
+    private @Nullable GroupId group;
 
-    private final @Nullable GroupId previous;
-
-    private GroupScope(@Nullable GroupId previous) {
-        this.previous = previous;
+    private GroupScope(@Nullable GroupId group) {
+        this.group = group;
     }
 
     /**
@@ -24,9 +23,19 @@ public final class GroupScope implements AutoCloseable {
      * @param group null for a node that runs on no host
      */
     public static GroupScope enter(@Nullable GroupId group) {
-        GroupId previous = CURRENT.get();
-        CURRENT.set(group);
-        return previous == null ? OUTERMOST : new GroupScope(previous);
+        GroupScope scope = new GroupScope(group);
+        CURRENT.set(scope);
+        return scope;
+    }
+
+    /** Continues with another group. This costs less than a new scope. */
+    public void switchTo(@Nullable GroupId next) {
+        group = next;
+    }
+
+    private static @Nullable GroupId current() {
+        GroupScope scope = CURRENT.get();
+        return scope == null ? null : scope.group;
     }
 
     /** Runs a task for a group, or for a node on no host if the group is null. */
@@ -41,12 +50,12 @@ public final class GroupScope implements AutoCloseable {
 
     /** Returns whether this thread works for a group of a host. */
     public static boolean isOnHost() {
-        return CURRENT.get() != null;
+        return current() != null;
     }
 
     /** Returns a message or its format, after the name of the current group if there is one. */
     public static String inGroup(String message) {
-        return inGroup(CURRENT.get(), message);
+        return inGroup(current(), message);
     }
 
     /** Returns a message after the name of this group, if there is one. */

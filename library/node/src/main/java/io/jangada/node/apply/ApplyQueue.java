@@ -3,12 +3,9 @@ package io.jangada.node.apply;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.request.Request;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.jangada.node.thread.Mailbox;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Consumer;
-import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +34,7 @@ final class ApplyQueue<R> {
     /** Restores a snapshot, unless the state machine has applied more than it contains. */
     record Install<R>(SnapshotMeta snapshot) implements Work<R> {}
 
-    private final Queue<Work<R>> queue = new MpscUnboundedAtomicArrayQueue<>(64);
-    /** Work that {@link #forEachRequest} took from the queue. It precedes the queue. */
-    private final Deque<Work<R>> taken = new ArrayDeque<>();
+    private final Mailbox<Work<R>> queue = new Mailbox<>();
 
     void add(Work<R> work) {
         queue.add(work);
@@ -47,21 +42,17 @@ final class ApplyQueue<R> {
 
     @Nullable
     Work<R> next() {
-        Work<R> first = taken.poll();
-        return first == null ? queue.poll() : first;
+        return queue.poll();
     }
 
     /** Passes all queued requests to the action. The work stays queued. */
     void forEachRequest(Consumer<Request> action) {
-        for (Work<R> work = queue.poll(); work != null; work = queue.poll()) {
-            taken.add(work);
-        }
-        for (Work<R> work : taken) {
+        queue.forEach(work -> {
             if (work instanceof Commit<R> commit) {
                 commit.proposals().forEach(action);
             } else if (work instanceof Read<R> read) {
                 action.accept(read.read());
             }
-        }
+        });
     }
 }

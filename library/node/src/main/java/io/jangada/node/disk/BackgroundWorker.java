@@ -13,12 +13,10 @@ import io.jangada.core.step.Event;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.thread.Mailbox;
 import io.jangada.node.thread.SignalledWorker;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +36,9 @@ public final class BackgroundWorker extends SignalledWorker {
     private final Inbox<?> inbox;
     private final Observers observers;
     private final Meters meters;
-    private final Queue<Runnable> queue = new MpscUnboundedAtomicArrayQueue<>(64);
+    private final Mailbox<Runnable> queue = new Mailbox<>();
     private final AtomicBoolean snapshotUnreadable = new AtomicBoolean();
-    private final Queue<UnreadableEntryException> unreadable = new ConcurrentLinkedQueue<>();
+    private final Mailbox<UnreadableEntryException> unreadable = new Mailbox<>();
 
     public BackgroundWorker(LogReads log, SnapshotStore snapshots, Inbox<?> inbox, Observers observers, Meters meters) {
         super("background");
@@ -52,7 +50,7 @@ public final class BackgroundWorker extends SignalledWorker {
         this.meters = meters;
     }
 
-    /** Returns whether one of the two next methods has a result. Thread-safe. */
+    /** Returns whether one of the two next methods has a result. Only for the loop. */
     public boolean hasUnreadable() {
         return snapshotUnreadable.get() || !unreadable.isEmpty();
     }
@@ -62,7 +60,7 @@ public final class BackgroundWorker extends SignalledWorker {
         return snapshotUnreadable.getAndSet(false);
     }
 
-    /** Takes the next entry that could not be read for another member, or returns null. Thread-safe. */
+    /** Takes the next entry that could not be read for another member, or returns null. Only for the loop. */
     public @Nullable UnreadableEntryException pollUnreadable() {
         return unreadable.poll();
     }

@@ -11,12 +11,11 @@ import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.RecentDelays;
 import io.jangada.node.observe.WriteTimer;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.thread.Mailbox;
 import io.jangada.node.thread.Outbox;
 import io.jangada.node.thread.Rounds;
 import io.jangada.node.thread.SignalledWorker;
 import io.jangada.node.thread.WorkerRunner;
-import java.util.Queue;
-import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +40,7 @@ public final class Journal extends SignalledWorker {
     private final Clock clock;
     private final WriteTimer timer;
     private final Checkpoints checkpoints;
-    private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(64);
+    private final Mailbox<WriteBatch> queue = new Mailbox<>();
     private final @Nullable Runnable whenSpaceIsLow;
     private final @Nullable WorkerRunner sharedRunner;
     private final RecentDelays syncs;
@@ -147,7 +146,9 @@ public final class Journal extends SignalledWorker {
     /** Runs the first half of a step: writes the queued batches, or a checkpoint. Returns whether it had batches. */
     boolean writeQueued(long nowNanos) {
         if (failed) {
-            queue.clear();
+            while (queue.poll() != null) {
+                // A failed journal discards its batches.
+            }
             return false;
         }
         try {

@@ -9,19 +9,16 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.memory.HostMemory;
+import io.jangada.node.thread.Mailbox;
 import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jctools.queues.atomic.MpscAtomicArrayQueue;
-import org.jctools.queues.atomic.MpscChunkedAtomicArrayQueue;
-import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Inbox<R> {
     private static final int MAX_OPERATIONS = 256;
-    private static final int CHUNK = 128;
+
     private static final int MAX_RUN = 1_024;
 
     /** A report of one of the node's own workers. */
@@ -71,18 +68,17 @@ public final class Inbox<R> {
     /** A read that also waits for all commands that were queued before it. */
     public record Barrier<R>(Request.Read<?> read) implements Ordered<R> {}
 
-    private final Queue<Ordered<R>> proposals = new MpscUnboundedAtomicArrayQueue<>(CHUNK);
-    private final Queue<Request.Read<?>> reads;
-    private final Queue<GroupOperation> operations = new MpscChunkedAtomicArrayQueue<>(4, 2 * MAX_OPERATIONS);
-    private final Queue<Message> messages;
-    private final Queue<Report> reports = new MpscUnboundedAtomicArrayQueue<>(64);
+    private final Mailbox<Ordered<R>> proposals = new Mailbox<>();
+    private final Mailbox<Request.Read<?>> reads = new Mailbox<>();
+    private final Mailbox<GroupOperation> operations = new Mailbox<>();
+    private final Mailbox<Message> messages = new Mailbox<>();
+    private final Mailbox<Report> reports = new Mailbox<>();
+    private final int capacity;
     private final GroupMemory memory;
     private final AtomicInteger queuedCommands = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicReference<@Nullable RestoreRequest> restore = new AtomicReference<>();
-    /** Set after each request, so that most turns need not visit the queues of requests. */
-    private volatile boolean requested;
 
     private volatile Runnable signal = () -> {};
 
@@ -91,20 +87,12 @@ public final class Inbox<R> {
     }
 
     /**
-     * @param host null if the node runs on no host. A host has many nodes, so their queues start small.
+     * @param host null if the node runs on no host
      * @param openBytes returns the memory of the commands that have left this inbox; thread-safe
      */
     public Inbox(int capacity, @Nullable HostMemory host, LongSupplier openBytes) {
-        boolean growing = host != null;
+        this.capacity = capacity;
         this.memory = new GroupMemory(host, () -> requestBytes() + openBytes.getAsLong());
-        reads = queue(capacity, growing);
-        messages = queue(capacity, growing);
-    }
-
-    private static <T> Queue<T> queue(int capacity, boolean growing) {
-        return growing && capacity > CHUNK
-                ? new MpscChunkedAtomicArrayQueue<>(CHUNK, capacity)
-                : new MpscAtomicArrayQueue<>(capacity);
     }
 
     public void onWork(Runnable callback) {
@@ -115,7 +103,7 @@ public final class Inbox<R> {
     public void add(Ordered<R> first, int count, long weight) {
         count(count, weight);
         proposals.add(first);
-        signalRequest();
+        signal.run();
     }
 
     /** Counts commands or barriers that enter the queue, or that leave it if the numbers are negative. */
@@ -145,12 +133,12 @@ public final class Inbox<R> {
 
     /** Returns false if the queue is full. */
     public boolean offer(Request.Read<?> read) {
-        return offer(reads, read);
+        return offer(reads, read, capacity);
     }
 
     /** Returns false if the queue is full. */
     public boolean offer(GroupOperation operation) {
-        return operations.size() < MAX_OPERATIONS && offer(operations, operation);
+        return offer(operations, operation, MAX_OPERATIONS);
     }
 
     /** Returns false if another restore is open. */
@@ -185,30 +173,23 @@ public final class Inbox<R> {
 
     /** Queues an abort after the operations. They leave half of the queue free, so a full queue ends with an abort. */
     public void abortTransfer() {
-        offer(operations, new GroupOperation.Abort());
+        offer(operations, new GroupOperation.Abort(), 2 * MAX_OPERATIONS);
     }
 
     /** Queues a message. Without room for it, the message is lost as on a network, and the protocol repeats it. */
     public void receive(Message message) {
-        if (memory.admits(message) && !messages.offer(message)) {
+        if (memory.admits(message) && !messages.offer(message, capacity)) {
             memory.release(message);
         }
         signal.run();
     }
 
-    private <T> boolean offer(Queue<T> queue, T item) {
-        if (!queue.offer(item)) {
+    private <T> boolean offer(Mailbox<T> queue, T item, int limit) {
+        if (!queue.offer(item, limit)) {
             return false;
         }
-        signalRequest();
-        return true;
-    }
-
-    private void signalRequest() {
-        if (!requested) {
-            requested = true;
-        }
         signal.run();
+        return true;
     }
 
     public void persisted(long sequence, @Nullable Outbox outbox) {
@@ -284,12 +265,6 @@ public final class Inbox<R> {
 
     /** Only for the thread of the loop. */
     public boolean hasRequests() {
-        if (requested) {
-            requested = false;
-            if (!proposals.isEmpty() || !reads.isEmpty() || !operations.isEmpty()) {
-                requested = true;
-            }
-        }
-        return requested;
+        return !proposals.isEmpty() || !reads.isEmpty() || !operations.isEmpty();
     }
 }

@@ -2,8 +2,6 @@ package io.jangada.node.thread;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +12,8 @@ public final class Outbox {
         void handOverTo(Outbox outbox);
     }
 
-    private final Queue<Runnable> sends = new ConcurrentLinkedQueue<>();
-    private final Queue<Runnable> signals = new ConcurrentLinkedQueue<>();
+    private final Mailbox<Runnable> sends = new Mailbox<>();
+    private final Mailbox<Runnable> signals = new Mailbox<>();
     private final AtomicBoolean sending = new AtomicBoolean();
 
     /** Adds a call of the transport, which must not throw an exception. */
@@ -54,7 +52,7 @@ public final class Outbox {
             }
         }
         List<Rounds> owners = new ArrayList<>(2);
-        for (Runnable signal = signals.poll(); signal != null; signal = signals.poll()) {
+        for (Runnable signal = nextSignal(); signal != null; signal = nextSignal()) {
             if (!(signal instanceof Rounds.Member member)) {
                 signal.run();
             } else if (member.enqueue() && !owners.contains(member.owner())) {
@@ -62,5 +60,9 @@ public final class Outbox {
             }
         }
         owners.forEach(Rounds::wake);
+    }
+
+    private synchronized @Nullable Runnable nextSignal() {
+        return signals.poll();
     }
 }

@@ -6,13 +6,10 @@ import io.jangada.api.GroupId;
 import io.jangada.api.internal.GroupScope;
 import io.jangada.api.spi.Clock;
 import io.jangada.node.Worker;
-import java.util.NavigableSet;
-import java.util.Queue;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +34,9 @@ public class Rounds extends SignalledWorker {
     /** A state machine with such steps shares the threads of the listeners, so that it does not delay quick ones. */
     static final long SLOW_STEP_NANOS = 10_000_000;
 
+    /** The pause between two searches for due members, for each member with a deadline. It limits their cost. */
+    private static final long SEARCH_PAUSE_NANOS = 2_000;
+
     private static final int IDLE = 0;
     private static final int READY = 1;
     private static final int RUNNING = 2;
@@ -47,12 +47,16 @@ public class Rounds extends SignalledWorker {
     protected final Outbox outbox = new Outbox();
 
     private final Clock clock;
-    private final Queue<Member> ready = new ConcurrentLinkedQueue<>();
-    private final AtomicLong added = new AtomicLong();
-    private final NavigableSet<Member> alarms = new TreeSet<>((one, other) ->
-            Long.signum(one.alarmNanos != other.alarmNanos ? one.alarmNanos - other.alarmNanos : one.id - other.id));
-    private volatile @Nullable Member only;
-    private final AtomicLong steps = new AtomicLong();
+    private final Mailbox<Member> ready = new Mailbox<>();
+
+    /** Includes all members with a deadline. Most steps postpone a deadline, so keeping them sorted would not pay. */
+    private final List<Member> timed = new ArrayList<>();
+    /** No member is due before this time. */
+    private long alarmNanos = Long.MAX_VALUE;
+
+    private long searchPauseEndNanos = Long.MIN_VALUE;
+    private volatile @Nullable Member latest;
+    private long steps;
 
     /** The steps at the previous {@link #isStuck}, or -1 if no work waited then. */
     private long checkedSteps = -1;
@@ -66,13 +70,14 @@ public class Rounds extends SignalledWorker {
     /** Adds a worker, which runs after {@link Member#start}. The group is null unless the node runs on a host. */
     public Member add(Worker worker, @Nullable GroupId group, Clock ofWorker, Placement placement) {
         Member member = new Member(worker, group, ofWorker, placement);
-        only = member.id == 1 ? member : null;
+        latest = member;
         return member;
     }
 
     /** Stops the only member, and returns its worker, so that other rounds can add it. */
     public Worker release() {
-        Member member = requireNonNull(only);
+        Member member = requireNonNull(latest);
+        latest = null;
         member.stop();
         return member.worker;
     }
@@ -94,13 +99,16 @@ public class Rounds extends SignalledWorker {
     /** Runs the steps of at most this many members of {@link #nextReady}. */
     protected void runSteps(int size, long nowNanos) {
         int left = size;
-        for (Member member = nextReady(); member != null; member = --left > 0 ? nextReady() : null) {
-            member.step(nowNanos);
+        try (GroupScope scope = GroupScope.enter(null)) {
+            for (Member member = nextReady(); member != null; member = --left > 0 ? nextReady() : null) {
+                scope.switchTo(member.group);
+                member.step(nowNanos);
+            }
         }
     }
 
-    protected final @Nullable Member nextReady() {
-        steps.setRelease(steps.getPlain() + 1);
+    protected final synchronized @Nullable Member nextReady() {
+        steps++;
         return ready.poll();
     }
 
@@ -110,42 +118,54 @@ public class Rounds extends SignalledWorker {
     }
 
     private synchronized long nextAlarmNanos() {
-        return alarms.isEmpty() ? Long.MAX_VALUE : dueNanos(alarms.first().alarmNanos);
-    }
-
-    private synchronized boolean isAlarmDue(long nowNanos) {
-        return !alarms.isEmpty() && nowNanos - nextAlarmNanos() >= 0;
+        return alarmNanos == Long.MAX_VALUE ? alarmNanos : Math.max(dueNanos(alarmNanos), searchPauseEndNanos);
     }
 
     private synchronized void wakeDue(long nowNanos) {
-        while (isAlarmDue(nowNanos)) {
-            Member member = alarms.first();
-            setAlarm(member, Long.MAX_VALUE);
-            member.enqueue();
+        if (nowNanos < nextAlarmNanos()) {
+            return;
         }
+        alarmNanos = Long.MAX_VALUE;
+        for (int i = timed.size() - 1; i >= 0; i--) {
+            Member member = timed.get(i);
+            long atNanos = member.deadlineNanos;
+            if (atNanos != Long.MAX_VALUE && (atNanos > nowNanos || dueNanos(atNanos) > nowNanos)) {
+                alarmNanos = Math.min(alarmNanos, atNanos);
+                continue;
+            }
+            timed.set(i, timed.get(timed.size() - 1));
+            timed.remove(timed.size() - 1);
+            member.listed = false;
+            if (atNanos != Long.MAX_VALUE) {
+                member.enqueue();
+            }
+        }
+        searchPauseEndNanos = nowNanos + timed.size() * SEARCH_PAUSE_NANOS;
     }
 
-    private synchronized void setAlarm(Member member, long atNanos) {
-        if (member.alarmNanos != Long.MAX_VALUE) {
-            alarms.remove(member);
+    /** Returns whether the alarm is earlier than before. */
+    private synchronized boolean setDeadline(Member member, long atNanos) {
+        member.deadlineNanos = atNanos;
+        if (atNanos != Long.MAX_VALUE && !member.listed) {
+            member.listed = true;
+            timed.add(member);
         }
-        member.alarmNanos = member.stopping ? Long.MAX_VALUE : atNanos;
-        if (member.alarmNanos != Long.MAX_VALUE) {
-            alarms.add(member);
-        }
+        boolean earlier = atNanos < alarmNanos;
+        alarmNanos = earlier ? atNanos : alarmNanos;
+        return earlier;
     }
 
-    /** Returns whether work has waited since the previous call, and no step has begun. Only for one thread. */
-    boolean isStuck() {
+    /** Returns whether work has waited since the previous call, and no step has begun. */
+    synchronized boolean isStuck() {
         long previous = checkedSteps;
-        checkedSteps = ready.isEmpty() && outbox.isEmpty() && !isAlarmDue(clock.nanoTime()) ? -1 : steps.get();
+        checkedSteps = ready.isEmpty() && outbox.isEmpty() && clock.nanoTime() < nextAlarmNanos() ? -1 : steps;
         return previous >= 0 && previous == checkedSteps;
     }
 
     /** Places the waiting members as if their steps were slow, because they may block for the same reason. */
     void disperse() {
         for (int left = ready.size(); left > 0; left--) {
-            Member member = ready.poll();
+            Member member = nextReady();
             if (member != null) {
                 member.recentNanos = SLOW_STEP_NANOS;
                 member.dispatch();
@@ -155,13 +175,14 @@ public class Rounds extends SignalledWorker {
 
     /** One worker in the rounds. Its steps never overlap, and a signal during a step causes another step. */
     public final class Member implements WorkerRunner, Runnable {
-        private final long id = added.incrementAndGet();
+
         private final Worker worker;
         private final @Nullable GroupId group;
         private final Clock ownClock;
         private final Placement placement;
         private final AtomicInteger state = new AtomicInteger();
-        private volatile long alarmNanos = Long.MAX_VALUE;
+        private long deadlineNanos = Long.MAX_VALUE;
+        private boolean listed;
         private volatile boolean stopping;
         private @Nullable Thread latestThread;
 
@@ -215,14 +236,15 @@ public class Rounds extends SignalledWorker {
         private boolean dispatch() {
             Executor executor = placement.executorFor(recentNanos);
             if (executor == null) {
-                return ready.add(this);
+                ready.add(this);
+                return true;
             }
             executor.execute(this::stepAlone);
             return false;
         }
 
         private void stepAlone() {
-            step(clock.nanoTime());
+            GroupScope.run(group, () -> step(clock.nanoTime()));
             if (worker instanceof Outbox.User) {
                 outbox.handOver();
             }
@@ -234,19 +256,21 @@ public class Rounds extends SignalledWorker {
             }
             boolean measures = placement != Placement.IN_ROUNDS;
             long nowNanos = measures || !ownClock.equals(clock) ? ownClock.nanoTime() : roundNanos;
-            long deadlineNanos = Long.MAX_VALUE;
-            GroupScope scope = GroupScope.enter(group);
+            long nextNanos = Long.MAX_VALUE;
             try {
-                deadlineNanos = worker.runOnce(nowNanos);
+                nextNanos = worker.runOnce(nowNanos);
             } finally {
-                scope.close();
                 if (measures) {
                     recentNanos = Math.max(ownClock.nanoTime() - nowNanos, recentNanos / 2);
                     // User code may have interrupted this thread. That must not affect a custom store or other code.
                     boolean unused = Thread.interrupted();
                 }
-                boolean converts = deadlineNanos != Long.MAX_VALUE && !ownClock.equals(clock);
-                leave(converts ? deadlineNanos - ownClock.nanoTime() + clock.nanoTime() : deadlineNanos);
+                if (nextNanos <= nowNanos) {
+                    enqueue();
+                    nextNanos = Long.MAX_VALUE;
+                }
+                boolean converts = nextNanos != Long.MAX_VALUE && !ownClock.equals(clock);
+                leave(converts ? nextNanos - ownClock.nanoTime() + clock.nanoTime() : nextNanos);
             }
         }
 
@@ -264,16 +288,11 @@ public class Rounds extends SignalledWorker {
             return true;
         }
 
-        /** Ends a step. Keeps an earlier alarm: an unnecessary step costs less than a new alarm after each step. */
-        public void leave(long deadlineNanos) {
-            long plannedNanos = alarmNanos;
-            if (deadlineNanos != Long.MAX_VALUE
-                    && (plannedNanos == Long.MAX_VALUE || deadlineNanos - plannedNanos < 0)) {
-                setAlarm(this, deadlineNanos);
-                if (placement != Placement.IN_ROUNDS) {
-                    // The thread of the rounds may already sleep until a later alarm.
-                    wake();
-                }
+        /** Ends a step, and sets the time of the next one. */
+        public void leave(long nextNanos) {
+            if (setDeadline(this, nextNanos) && placement != Placement.IN_ROUNDS) {
+                // The thread of the rounds may already sleep until a later alarm.
+                wake();
             }
             if (state.getAndSet(IDLE) == RUNNING_AND_READY) {
                 run();
@@ -283,7 +302,7 @@ public class Rounds extends SignalledWorker {
         @Override
         public void stop() {
             stopping = true;
-            setAlarm(this, Long.MAX_VALUE);
+            setDeadline(this, Long.MAX_VALUE);
         }
 
         @Override
