@@ -123,6 +123,20 @@ public final class Raft {
     }
 
     /**
+     * As {@link #nextDeadline()}, for a caller that reports {@linkplain #contact contact}. A steady group needs a tick
+     * only if an answer or a write is overdue, so the result is {@link Long#MAX_VALUE} while it awaits none. The result
+     * is valid until the next step, or until a result of {@code inContact} changes.
+     *
+     * <p>A leader does not check that its last commit notice has arrived, because a follower asks for a missing one. If
+     * a member runs a release before 0.7.0, omit ticks only while {@link #checkIdle} is true.
+     *
+     * @param inContact as for {@link #checkIdle}
+     */
+    public long nextDeadline(Predicate<NodeId> inContact, long nowNanos) {
+        return roles.deadlineNanos(inContact, nowNanos);
+    }
+
+    /**
      * Returns entries from memory, from {@code from} to {@code to} inclusive. The result is limited to
      * {@code maxBytes}, but has at least one entry. It is empty if {@code from} is only on disk.
      */
@@ -285,6 +299,16 @@ public final class Raft {
      */
     public void setDraining(Set<NodeId> nodes) {
         roles.setDraining(nodes);
+    }
+
+    /**
+     * Sets the members whose hosts do not run this group. A node with an empty log does not poll them, and needs no
+     * tick while all others are absent.
+     *
+     * @param nodes immutable
+     */
+    public void setAbsent(Set<NodeId> nodes) {
+        roles.setAbsent(nodes);
     }
 
     /** Returns whether the disk has enough free space for this node to accept commands as a leader. */

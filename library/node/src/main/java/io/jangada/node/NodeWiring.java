@@ -151,7 +151,8 @@ final class NodeWiring<R extends @Nullable Object> {
         this.config = new CurrentConfig(initial, host != null, next -> inbox.report(new Inbox.Reconfigured(next)));
         this.requests = workers.requests();
 
-        Connections connections = new Connections(initial.group(), raft, transport, inbox);
+        Connections connections = new Connections(
+                initial.group(), raft, transport, inbox, host == null ? (message, outbox) -> false : host::collects);
         OwnReport own = setup == null
                 ? null
                 : new OwnReport(setup, raft, initial.raft().options().incarnation(), firstId);
@@ -183,14 +184,14 @@ final class NodeWiring<R extends @Nullable Object> {
         this.fitness = new Fitness(raft, standing, slowness, applier, admission::rejects);
         this.transfers = new AutomaticTransfers(fitness);
         this.reports = new LoopReports(initial, workers.observers(), workers.meters());
-        NodeParts<R> parts = loopWith(initial, admission, slowness);
+        NodeParts<R> parts = loopWith(initial, admission);
         this.loop = parts.loop();
         this.lifecycle = new NodeLifecycle<>(parts);
         this.writer = new InboxWriter<>(config, inbox, parts, lifecycle, admission, requests, jobs, restores);
         connections.connectToMembers();
     }
 
-    private NodeParts<R> loopWith(NodeConfig initial, CommandAdmission admission, Slowness slowness) {
+    private NodeParts<R> loopWith(NodeConfig initial, CommandAdmission admission) {
         Raft raft = workers.raft();
         Clock clock = workers.clock();
         Inbox<R> inbox = workers.inbox();
@@ -205,7 +206,7 @@ final class NodeWiring<R extends @Nullable Object> {
         LoopTimers timers = host == null
                 ? new LoopTimers(raft, watchdog)
                 : host.timersFor(new GroupTransport.Parts(
-                        raft, inbox, workers.journal(), applier, standing, slowness, reports, watchdog));
+                        raft, inbox, workers.journal(), applier, standing, fitness, reports, watchdog));
         Duties duties = duties();
         var steps = new CoreSteps(initial, raft, standing, executor, submitter, reports, fitness, duties, inbox, clock);
         NodeLoop<R> created =

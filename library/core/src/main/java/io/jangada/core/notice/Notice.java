@@ -1,9 +1,12 @@
 package io.jangada.core.notice;
 
+import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,8 @@ public sealed interface Notice {
             new Id(-6, Answers.class, Answers::read),
             new Id(-7, Transfer.class, in -> new Transfer(in.number(), new NodeId(in.number()))),
             new Id(-8, Support.class, in -> new Support(in.number(), in.number() != 0)),
+            new Id(-9, Rows.class, Rows::read),
+            new Id(-10, Commits.class, Commits::read),
         };
 
         public static Id of(Class<?> type) {
@@ -133,6 +138,55 @@ public sealed interface Notice {
         @Override
         public byte[] bytes() {
             return NoticeBytes.of(term, asks ? 1 : 0);
+        }
+    }
+
+    /**
+     * A {@code HostHeartbeat} with only the rows that have changed, for a host whose version is negative.
+     *
+     * @param base the oldest version of the sender's table to which these rows can be applied
+     */
+    record Rows(long base, long version, long acknowledged, Map<Long, GroupRow> rows) implements Notice {
+        /** Stands for a row that has left the table. */
+        public static final GroupRow REMOVED = new GroupRow(0, false, -1, NodeId.NONE);
+
+        private static final int ROW_BYTES = 33;
+
+        @Override
+        public byte[] bytes() {
+            NoticeBytes out = NoticeBytes.withRoom(rows.size() * ROW_BYTES, base, version, acknowledged, rows.size());
+            rows.forEach((group, row) -> out.put(group)
+                    .put(row.identity())
+                    .put(row.committed())
+                    .put(row.term())
+                    .put(row.leader().value()));
+            return out.array();
+        }
+
+        private static Rows read(NoticeBytes in) {
+            Rows read = new Rows(in.number(), in.number(), in.number(), new HashMap<>());
+            for (int left = in.count(in.remaining() / ROW_BYTES); left > 0; left--) {
+                read.rows.put(in.number(), new GroupRow(in.number(), in.flag(), in.number(), new NodeId(in.number())));
+            }
+            return read;
+        }
+    }
+
+    /** The commit notices of many groups, for a host whose version is negative. */
+    record Commits(List<Commit> commits) implements Notice {
+        public record Commit(long group, long term, long index) {}
+
+        @Override
+        public byte[] bytes() {
+            NoticeBytes out = NoticeBytes.withRoom(commits.size() * 3 * Long.BYTES, commits.size());
+            commits.forEach(each -> out.put(each.group).put(each.term).put(each.index));
+            return out.array();
+        }
+
+        private static Commits read(NoticeBytes in) {
+            Commit[] commits = new Commit[in.count(MAX_COUNT)];
+            Arrays.setAll(commits, i -> new Commit(in.number(), in.number(), in.number()));
+            return new Commits(Arrays.asList(commits));
         }
     }
 }

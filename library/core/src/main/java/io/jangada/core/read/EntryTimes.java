@@ -1,5 +1,6 @@
 package io.jangada.core.read;
 
+import io.jangada.core.log.LongQueue;
 import java.util.OptionalLong;
 
 /**
@@ -13,9 +14,8 @@ final class EntryTimes {
     private static final int MAX_MARKS = 64;
 
     private final long minDistanceNanos;
-    private final long[] indexes = new long[MAX_MARKS];
-    private final long[] atNanos = new long[MAX_MARKS];
-    private long marks;
+    /** The index and the time of each mark. */
+    private final LongQueue marks = new LongQueue();
 
     /** Creates an empty list whose marks are at least this far apart. */
     EntryTimes(long minDistanceNanos) {
@@ -24,21 +24,21 @@ final class EntryTimes {
 
     /** Records a new entry. Its index must be higher than all before. */
     void created(long index, long nowNanos) {
-        if (marks == 0 || nowNanos - atNanos[slot(marks - 1)] >= minDistanceNanos) {
-            indexes[slot(marks)] = index;
-            atNanos[slot(marks++)] = nowNanos;
+        if (marks.size() == 0 || nowNanos - marks.get(marks.size() - 1) >= minDistanceNanos) {
+            if (marks.size() == 2 * MAX_MARKS) {
+                marks.remove();
+                marks.remove();
+            }
+            marks.add(index);
+            marks.add(nowNanos);
         }
-    }
-
-    private static int slot(long mark) {
-        return (int) (mark % MAX_MARKS);
     }
 
     /** Returns the latest known time that is not after the creation of this entry; empty if the entry is too old. */
     OptionalLong createdSince(long index) {
-        for (long mark = marks - 1; mark >= Math.max(0, marks - MAX_MARKS); mark--) {
-            if (indexes[slot(mark)] <= index) {
-                return OptionalLong.of(atNanos[slot(mark)]);
+        for (int at = marks.size() - 2; at >= 0; at -= 2) {
+            if (marks.get(at) <= index) {
+                return OptionalLong.of(marks.get(at + 1));
             }
         }
         return OptionalLong.empty();

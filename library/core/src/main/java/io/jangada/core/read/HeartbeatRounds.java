@@ -1,5 +1,6 @@
 package io.jangada.core.read;
 
+import io.jangada.core.log.LongQueue;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
@@ -33,13 +34,14 @@ public final class HeartbeatRounds {
 
     private final Supplier<Membership> membership;
     private final NodeId self;
-    private final long[] sentAtNanos = new long[MAX_OPEN_ROUNDS];
+    /** The start times of the latest rounds. Those that all members have answered are removed. */
+    private final LongQueue sentAtNanos = new LongQueue();
+
     private final Map<NodeId, Heard> heard = new HashMap<>();
     private long intervalNanos;
     private final EntryTimes entries;
     private final long startNanos;
     private long round;
-    private boolean hasContacts;
 
     /**
      * Creates the rounds of a leader that has just been elected. The election counts as a confirmation.
@@ -56,9 +58,20 @@ public final class HeartbeatRounds {
 
     /** Starts a round and returns its number. */
     public long begin(long nowNanos) {
-        round++;
-        sentAtNanos[(int) (round % MAX_OPEN_ROUNDS)] = nowNanos;
-        return round;
+        long answeredByAll = round;
+        for (NodeId node : membership.get().members()) {
+            answeredByAll = node.equals(self) ? answeredByAll : Math.min(answeredByAll, answeredRound(node));
+        }
+        while (sentAtNanos.size() > Math.min(round - answeredByAll, MAX_OPEN_ROUNDS - 1)) {
+            sentAtNanos.remove();
+        }
+        sentAtNanos.add(nowNanos);
+        return ++round;
+    }
+
+    /** Returns the start of the latest round, or the time of the election. */
+    public long latestAtNanos() {
+        return round == 0 ? startNanos : sentAtNanos.get(sentAtNanos.size() - 1);
     }
 
     /** Records a response to a round. Unknown round numbers are ignored. */
@@ -67,8 +80,8 @@ public final class HeartbeatRounds {
             return;
         }
         update(node).round = answered;
-        if (round - answered < MAX_OPEN_ROUNDS) {
-            confirm(node, sentAtNanos[(int) (answered % MAX_OPEN_ROUNDS)]);
+        if (round - answered < sentAtNanos.size()) {
+            confirm(node, sentAtNanos.get(sentAtNanos.size() - 1 - (int) (round - answered)));
         }
     }
 
@@ -129,12 +142,6 @@ public final class HeartbeatRounds {
         return -Quorum.reachedByMajority(membership.get(), node -> -unansweredForNanos(node, nowNanos));
     }
 
-    /** See {@link io.jangada.core.Raft#contact}. */
-    public void contact(NodeId node, long atNanos) {
-        hasContacts = true;
-        progressed(node, atNanos);
-    }
-
     /**
      * Records that news of a node has arrived. On a slow link, it can answer a message that is many timeouts old. So it
      * counts as a contact, and proves nothing for reads and leases.
@@ -145,11 +152,6 @@ public final class HeartbeatRounds {
             known.hasContact = true;
             known.contactAtNanos = atNanos;
         }
-    }
-
-    /** Returns whether any {@link #contact} was reported. */
-    public boolean hasContacts() {
-        return hasContacts;
     }
 
     /** Returns the time since a majority was heard. Contacts count, so a lease must not depend on the result. */

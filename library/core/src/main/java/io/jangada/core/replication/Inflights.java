@@ -42,7 +42,11 @@ final class Inflights {
     }
 
     boolean oldestIsOlderThan(long nanos, long nowNanos) {
-        return !isEmpty() && nowNanos - sent.get(2) > nanos;
+        return !isEmpty() && nowNanos - oldestAtNanos() > nanos;
+    }
+
+    long oldestAtNanos() {
+        return sent.get(2);
     }
 
     void clear() {

@@ -313,6 +313,11 @@ final class Peer {
         return !inflights.isEmpty();
     }
 
+    /** Returns the time of the oldest unanswered append. There must be one. */
+    long oldestSentAtNanos() {
+        return inflights.oldestAtNanos();
+    }
+
     /** Returns whether the oldest append has not been answered for an election timeout. */
     boolean isOverdue(Timing timing, long nowNanos) {
         return inflights.oldestIsOlderThan(timing.electionTimeoutMinNanos(), nowNanos);

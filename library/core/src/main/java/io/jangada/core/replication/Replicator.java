@@ -19,6 +19,7 @@ import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -153,6 +154,40 @@ public final class Replicator {
             }
         }
         return true;
+    }
+
+    /** Returns whether each follower with contact accepts entries, and all others pass the test. */
+    public boolean allReplicate(Predicate<NodeId> inContact, Predicate<NodeId> isUnreachable) {
+        for (Peer peer : peers) {
+            boolean steady = inContact.test(peer.id())
+                    ? peer.state() == State.REPLICATE && (peer.hasInflights() || peer.matchIndex() == log.lastIndex())
+                    : isUnreachable.test(peer.id());
+            if (!steady || peer.isRemoved()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the time of the oldest unanswered append to these followers, or {@link Long#MAX_VALUE}. */
+    public long awaitsSinceNanos(Predicate<NodeId> followers) {
+        long sinceNanos = Long.MAX_VALUE;
+        for (Peer peer : peers) {
+            if (peer.hasInflights() && followers.test(peer.id())) {
+                sinceNanos = Math.min(sinceNanos, peer.oldestSentAtNanos());
+            }
+        }
+        return sinceNanos;
+    }
+
+    /** Sends the commit index again to a follower that may have missed it. */
+    public void repeatCommit(NodeId node, long nowNanos, Effects out) {
+        Peer peer = find(node);
+        if (peer != null) {
+            peer.setCommitSent(0);
+            sender.endQuiet();
+            sendToAll(nowNanos, out);
+        }
     }
 
     /**

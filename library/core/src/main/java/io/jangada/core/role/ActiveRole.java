@@ -60,6 +60,16 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
         return false;
     }
 
+    /** Returns whether this role has no periodic work before {@link #overdueAtNanos}. */
+    boolean needsNoTicks(Predicate<NodeId> inContact, long nowNanos) {
+        return checkIdle(inContact, nowNanos);
+    }
+
+    /** Returns the time at which an awaited message counts as lost; {@link Long#MAX_VALUE} if this role awaits none. */
+    long overdueAtNanos(Predicate<NodeId> inContact) {
+        return Long.MAX_VALUE;
+    }
+
     /** Called if this peer reports that this node is not a member. A follower of that peer then has no leader. */
     void stopFollowing(NodeId peer) {}
 

@@ -29,7 +29,6 @@ import io.jangada.core.snapshot.LogCompaction;
 import io.jangada.core.snapshot.SnapshotReceiver;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -61,10 +60,16 @@ final class Context {
     /** The nodes whose hosts want no leadership. */
     Set<NodeId> draining = Set.of();
 
+    /** True if the caller reports contacts, so that a steady group sends no heartbeats. */
+    boolean hasContacts;
+
     /** The timeouts by which this node stands for election later than others, and their inputs. */
     private record Turns(Membership membership, Set<NodeId> draining, int count) {}
 
     private Turns turns = new Turns(Membership.NONE, draining, 0);
+
+    private Membership othersOf = Membership.NONE;
+    private List<NodeId> others = List.of();
 
     private HardState hardState;
     private boolean stopped;
@@ -242,6 +247,7 @@ final class Context {
     /** Records that the disk has completed all writes up to this batch. */
     void persisted(long sequence) {
         if (writes.persisted(sequence)) {
+            disk.observe(nowNanos);
             damage.clearIfRegained();
             if (damage.removeUnfinishedWrite()) {
                 membershipChanged();
@@ -306,9 +312,18 @@ final class Context {
 
     /** Returns all other members, including learners. */
     List<NodeId> others() {
-        List<NodeId> others = new ArrayList<>(membership().members());
-        others.remove(self());
+        if (!othersOf.equals(membership())) {
+            othersOf = membership();
+            others = othersOf.members().stream()
+                    .filter(node -> !node.equals(self()))
+                    .toList();
+        }
         return others;
+    }
+
+    /** Returns the time after which a steady group counts a message as lost. */
+    long lossNanos() {
+        return config.timing().heartbeatIntervalNanos() + config.timing().electionTimeoutMinNanos() / 2;
     }
 
     ReportedFeatures features() {

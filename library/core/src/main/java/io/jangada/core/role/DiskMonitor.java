@@ -25,7 +25,7 @@ final class DiskMonitor {
         this.progressAtNanos = nowNanos;
     }
 
-    /** Updates the time of the last progress. Called at the start of each step. */
+    /** Updates the time of the last progress. Called at the start of each step, and after a write has completed. */
     void observe(long nowNanos) {
         if (writes.persistedSequence() != seenSequence || !writes.isPending()) {
             seenSequence = writes.persistedSequence();
@@ -36,6 +36,11 @@ final class DiskMonitor {
     /** Returns whether writes are pending and none has completed before the deadline. */
     boolean hangs(long nowNanos) {
         return writes.isPending() && nowNanos - progressAtNanos >= patienceNanos;
+    }
+
+    /** Returns the time at which the disk hangs unless a write completes; {@link Long#MAX_VALUE} if none is pending. */
+    long hangsAtNanos() {
+        return writes.isPending() ? progressAtNanos + patienceNanos : Long.MAX_VALUE;
     }
 
     DiskStall stall(long nowNanos) {

@@ -38,6 +38,7 @@ final class Follower extends NonLeader {
     private final HistoryCheck history;
     private NodeId leader;
     private long leaderHeardAtNanos;
+    private long commitDueNanos;
 
     /** Null unless the leader is reported as unreachable, and has not been heard since. */
     private @Nullable EarlyPreVote early;
@@ -51,6 +52,7 @@ final class Follower extends NonLeader {
         this.leader = leader;
         this.electionDeadlineNanos = electionDeadlineNanos;
         this.leaderHeardAtNanos = context.now();
+        this.commitDueNanos = context.now();
     }
 
     @Override
@@ -87,6 +89,22 @@ final class Follower extends NonLeader {
         return !leader.isNone() && inContact.test(leader);
     }
 
+    @Override
+    long overdueAtNanos(Predicate<NodeId> inContact) {
+        return awaitsCommit() ? commitDueNanos : Long.MAX_VALUE;
+    }
+
+    /** A steady leader sends no heartbeats that would repeat a lost commit notice. */
+    private boolean awaitsCommit() {
+        return context.hasContacts && !leader.isNone() && context.log.commitIndex() < context.log.lastIndex();
+    }
+
+    /** Sends a response without a request. The leader repeats its commit index then. */
+    private void report() {
+        context.sendAfterTerm(
+                new HeartbeatResponse(context.self(), leader, context.term(), 0, context.log.lastIndex()));
+    }
+
     /** The new replica would report a repeated command as not appended, although the leader may have appended it. */
     @Override
     void replicaReplaced(NodeId peer) {
@@ -106,12 +124,17 @@ final class Follower extends NonLeader {
         }
         early = null;
         leaderHeardAtNanos = context.now();
+        commitDueNanos = context.now() + context.lossNanos();
         context.followerLease.renew(context.now());
         electionDeadlineNanos = context.now() + context.electionTimeoutNanos();
     }
 
     @Override
     public void onTick(Event.Tick event) {
+        if (awaitsCommit() && context.now() - commitDueNanos >= 0) {
+            commitDueNanos = context.now() + context.lossNanos();
+            report();
+        }
         if (context.now() - electionDeadlineNanos < 0) {
             return;
         }
@@ -244,8 +267,7 @@ final class Follower extends NonLeader {
     public void onPeerSending(Event.PeerSending event) {
         if (event.peer().equals(leader)) {
             contact(leader, context.now());
-            context.sendAfterTerm(
-                    new HeartbeatResponse(context.self(), leader, context.term(), 0, context.log.lastIndex()));
+            report();
         }
     }
 

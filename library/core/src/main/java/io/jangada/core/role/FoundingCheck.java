@@ -64,13 +64,16 @@ final class FoundingCheck {
      */
     private final Set<NodeId> identified = new HashSet<>();
 
-    private long nextQueryNanos;
+    /** The time of the next query to each peer. A peer without one is asked as soon as it is not absent. */
+    private final Map<NodeId, Long> queryAtNanos = new HashMap<>();
+
+    private Set<NodeId> absent = Set.of();
     private long delayedUntilNanos;
 
     FoundingCheck(Context context) {
         this.context = context;
         this.startNanos = context.now();
-        this.nextQueryNanos = startNanos;
+
         this.delayedUntilNanos = startNanos;
     }
 
@@ -161,10 +164,15 @@ final class FoundingCheck {
     boolean receive(Message message) {
         if (message instanceof FoundingQuery) {
             context.out().send(new FoundingReport(context.self(), message.from(), judge(message.from())));
+            if (applies() && absent.contains(message.from()) && !answers.containsKey(message.from())) {
+                // The peer has just started, and its host has not reported that yet.
+                ask(message.from());
+            }
             return true;
         }
         if (message instanceof FoundingReport report) {
             record(report.from(), answerOf(report.finding()));
+            queryAtNanos.computeIfPresent(report.from(), (peer, atNanos) -> context.now() + INTERVAL_NANOS);
             return true;
         }
         return (message instanceof PreVoteRequest preVote && !maySupport(preVote.lastLogIndex()))
@@ -188,7 +196,7 @@ final class FoundingCheck {
             recordIdentity(report.peer(), report.knows());
         } else if (event instanceof Event.PeerConnected connected && isAsked(connected.peer())) {
             connectedAtNanos.putIfAbsent(connected.peer(), context.now());
-            nextQueryNanos = context.now();
+            ask(connected.peer());
         }
     }
 
@@ -214,20 +222,47 @@ final class FoundingCheck {
         }
     }
 
-    /** Asks the peers if that is due. */
+    /** See {@link io.jangada.core.Raft#setAbsent}. */
+    void setAbsent(Set<NodeId> nodes) {
+        absent = nodes;
+    }
+
+    /** Returns whether this node cannot found its group before another member starts. */
+    boolean isAlone() {
+        return !absent.isEmpty()
+                && answers.isEmpty()
+                && applies()
+                && !context.isOnlyVoter()
+                && absent.containsAll(context.others());
+    }
+
+    /** Asks the peers whose query is due. */
     void endStep() {
-        if (applies() && context.now() - nextQueryNanos >= 0) {
+        if (applies()) {
             for (NodeId peer : context.others()) {
-                context.out().send(new FoundingQuery(context.self(), peer));
+                if (!absent.contains(peer) && context.now() - queryAtNanos.getOrDefault(peer, startNanos) >= 0) {
+                    ask(peer);
+                }
             }
-            nextQueryNanos =
-                    context.now() + (waits() ? context.config.timing().electionTimeoutMinNanos() / 4 : INTERVAL_NANOS);
         }
+    }
+
+    private void ask(NodeId peer) {
+        context.out().send(new FoundingQuery(context.self(), peer));
+        boolean soon = waits() && !answers.containsKey(peer);
+        queryAtNanos.put(
+                peer, context.now() + (soon ? context.config.timing().electionTimeoutMinNanos() / 4 : INTERVAL_NANOS));
     }
 
     /** Returns the time of the next query, or {@code otherNanos} if that is earlier. */
     long deadlineNanos(long otherNanos) {
-        return applies() && nextQueryNanos - otherNanos < 0 ? nextQueryNanos : otherNanos;
+        long nanos = otherNanos;
+        if (applies()) {
+            for (NodeId peer : context.others()) {
+                nanos = absent.contains(peer) ? nanos : Math.min(nanos, queryAtNanos.getOrDefault(peer, startNanos));
+            }
+        }
+        return nanos;
     }
 
     private static Answer answerOf(Finding finding) {

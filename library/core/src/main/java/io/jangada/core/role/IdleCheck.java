@@ -2,84 +2,111 @@ package io.jangada.core.role;
 
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerProgress;
 import io.jangada.core.quorum.Quorum;
 import io.jangada.core.read.HeartbeatRounds;
+import io.jangada.core.replication.Replicator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * Decides whether the followers of a leader need no heartbeats: a majority has contact, each member with contact has
- * the whole log and knows that it is committed, and all other members are unreachable.
- */
+/** Decides whether a leader that shares the heartbeats of its host needs ticks and heartbeats of its own. */
 final class IdleCheck {
     private final Context context;
+    private final Replicator replicator;
     private final HeartbeatRounds rounds;
-    /**
-     * The latest round at the time when each member was found complete. A commit notice can be lost, so only the
-     * response to a later round shows that the member knows the commit index.
-     */
+    private final MembershipChanges changes;
+    private final WitnessCompaction witnesses;
+    /** The latest round at the time when each member was found complete. */
     private final Map<NodeId, Long> completeAtRound = new HashMap<>();
 
     private long lastIndex;
 
-    IdleCheck(Context context, HeartbeatRounds rounds) {
+    /** The latest inputs with which {@link #hasEqualVoters} was true. */
+    private Membership equalVoters = Membership.NONE;
+
+    private Set<NodeId> draining = Set.of();
+
+    IdleCheck(
+            Context context,
+            Replicator replicator,
+            HeartbeatRounds rounds,
+            MembershipChanges changes,
+            WitnessCompaction witnesses) {
         this.context = context;
+        this.replicator = replicator;
         this.rounds = rounds;
+        this.changes = changes;
+        this.witnesses = witnesses;
     }
 
-    /** Call this only if the whole log is committed. */
-    boolean check(List<PeerProgress> peers, Predicate<NodeId> inContact) {
-
-        if (lastIndex != context.log.lastIndex()) {
-            lastIndex = context.log.lastIndex();
-            completeAtRound.clear();
+    /**
+     * Returns whether a majority has contact, each member accepts entries or is unreachable, and none changes its role.
+     */
+    boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
+        long timeoutNanos = context.config.timing().electionTimeoutMaxNanos();
+        boolean all = true;
+        for (int i = 0; i < context.others().size(); i++) {
+            all &= inContact.test(context.others().get(i));
         }
-        boolean idle = true;
-        for (PeerProgress peer : peers) {
-            idle &= needsNothing(peer, inContact.test(peer.node()));
-        }
-        return idle && hasMajority(inContact);
+        return !changes.isOpen()
+                && context.log.compactableIndex() <= context.log.baseIndex()
+                && replicator.allReplicate(inContact, node -> rounds.unheardForNanos(node, nowNanos) >= timeoutNanos)
+                && (all || Quorum.isMajority(context.membership(), inContact.or(context.self()::equals)))
+                && (hasEqualVoters()
+                        || (keepTheirRoles(inContact) && !witnesses.hasOfferFor(inContact) && changes.pause()));
     }
 
-    /** Returns whether a majority has contact, and each member either accepts entries or is unreachable. */
-    boolean isSteady(List<PeerProgress> peers, Predicate<NodeId> inContact) {
-        for (PeerProgress peer : peers) {
-            boolean steady = inContact.test(peer.node())
-                    ? peer.state() == PeerProgress.State.REPLICATE && keepsItsRole(peer.node())
-                    : isUnreachable(peer);
-            if (!steady) {
+    /** Returns whether no member can ever need periodic work under this membership. */
+    private boolean hasEqualVoters() {
+        Membership current = context.membership();
+        if (current.equals(equalVoters) && context.draining.equals(draining)) {
+            return true;
+        }
+        if (current.identity() != 0
+                && current.learners().isEmpty()
+                && keepTheirRoles(node -> true)
+                && current.voters().stream()
+                        .map(current::infoOf)
+                        .noneMatch(info -> info.isWitness() || info.incarnation() == 0)) {
+            equalVoters = current;
+            draining = context.draining;
+            return true;
+        }
+        return false;
+    }
+
+    /** Returns false if one of these members should become the leader or a voter. */
+    private boolean keepTheirRoles(Predicate<NodeId> members) {
+        Membership membership = context.membership();
+        for (NodeId node : context.others()) {
+            boolean shouldLead =
+                    membership.isVoter(node) && context.priorityOf(node) > context.priorityOf(context.self());
+            if ((shouldLead || membership.promotions().containsKey(node)) && members.test(node)) {
                 return false;
             }
         }
-        return hasMajority(inContact);
+        return true;
     }
 
-    private boolean hasMajority(Predicate<NodeId> inContact) {
-        return Quorum.isMajority(context.membership(), node -> node.equals(context.self()) || inContact.test(node));
-    }
-
-    private boolean needsNothing(PeerProgress peer, boolean inContact) {
-        NodeId node = peer.node();
-        if (!inContact || peer.state() != PeerProgress.State.REPLICATE || peer.matchIndex() != lastIndex) {
-            completeAtRound.remove(node);
-            return !inContact && isUnreachable(peer);
+    /**
+     * Returns whether these members know that the whole log is committed. A commit notice can be lost, so only the
+     * response to a later round shows that. Call this only if they have the whole log.
+     */
+    boolean isCommitKnown(Predicate<NodeId> members) {
+        if (lastIndex != context.log.lastIndex() || context.log.commitIndex() < lastIndex) {
+            lastIndex = context.log.lastIndex();
+            completeAtRound.clear();
         }
-        return rounds.answeredRound(node) > completeAtRound.computeIfAbsent(node, key -> rounds.latestRound())
-                && keepsItsRole(node);
-    }
-
-    private boolean isUnreachable(PeerProgress peer) {
-        return context.membership().isMember(peer.node())
-                && peer.unheardForNanos() >= context.config.timing().electionTimeoutMaxNanos();
-    }
-
-    /** Returns false for a member that should become the leader or a voter. */
-    private boolean keepsItsRole(NodeId node) {
-        Membership membership = context.membership();
-        boolean shouldLead = membership.isVoter(node) && context.priorityOf(node) > context.priorityOf(context.self());
-        return !shouldLead && !membership.promotions().containsKey(node);
+        boolean known = context.log.commitIndex() == lastIndex;
+        for (NodeId node : context.others()) {
+            if (members.test(node) && context.log.commitIndex() == lastIndex) {
+                known &=
+                        rounds.answeredRound(node) > completeAtRound.computeIfAbsent(node, key -> rounds.latestRound());
+            } else {
+                completeAtRound.remove(node);
+            }
+        }
+        return known;
     }
 }

@@ -55,7 +55,7 @@ final class Leader extends ActiveRole {
         this.transfer = new LeadershipTransfer(context, replicator, rounds, stays, afterFailedTransfer);
         this.changes = new MembershipChanges(context, replicator, rounds);
         this.witnesses = new WitnessCompaction(context, replicator);
-        this.idle = new IdleCheck(context, rounds);
+        this.idle = new IdleCheck(context, replicator, rounds, changes, witnesses);
     }
 
     @Override
@@ -155,26 +155,28 @@ final class Leader extends ActiveRole {
 
     @Override
     void contact(NodeId peer, long atNanos) {
-        rounds.contact(peer, atNanos);
+        rounds.progressed(peer, atNanos);
     }
 
     @Override
     boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
-        return context.log.commitIndex() == context.log.lastIndex()
-                && idle.check(progress(nowNanos), inContact)
-                && reads.isEmpty()
-                && !transfer.blocksWork()
-                && !proposals.space.needsReports()
-                && !witnesses.hasOfferFor(inContact)
-                && changes.pause();
+        return needsNoTicks(inContact, nowNanos)
+                && overdueAtNanos(inContact) == Long.MAX_VALUE
+                && idle.isCommitKnown(inContact);
     }
 
-    /** See {@link io.jangada.core.Raft#isSteady}. */
-    boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
-        return !transfer.blocksWork()
-                && !changes.isOpen()
-                && !changes.states().needsReports()
-                && idle.isSteady(progress(nowNanos), inContact);
+    @Override
+    boolean needsNoTicks(Predicate<NodeId> inContact, long nowNanos) {
+        return !transfer.blocksWork() && !proposals.space.needsReports() && idle.isSteady(inContact, nowNanos);
+    }
+
+    @Override
+    long overdueAtNanos(Predicate<NodeId> inContact) {
+        long sinceNanos = Math.min(
+                replicator.awaitsSinceNanos(inContact), reads.isEmpty() ? Long.MAX_VALUE : rounds.latestAtNanos());
+        return sinceNanos == Long.MAX_VALUE
+                ? sinceNanos
+                : Math.max(sinceNanos, heartbeatDeadlineNanos - intervalNanos) + context.lossNanos();
     }
 
     @Override
@@ -191,7 +193,7 @@ final class Leader extends ActiveRole {
                     || changes.states().needsReports();
             long rest = hasNews ? 0 : rounds.restNanos(context.now());
             // A host that has delayed this tick will also delay the next one, so the round can wait for that.
-            long delay = hasNews || !rounds.hasContacts() ? 0 : context.now() - heartbeatDeadlineNanos;
+            long delay = hasNews || !context.hasContacts ? 0 : context.now() - heartbeatDeadlineNanos;
             heartbeatDeadlineNanos = context.now() + rest;
             if (rest + delay <= 0) {
                 sendHeartbeats();
@@ -248,6 +250,9 @@ final class Leader extends ActiveRole {
         transfer.successors.observe(message);
         proposals.space.observe(message);
         replicator.onHeartbeatResponse(message, context.now(), context.out());
+        if (message.round() == 0 && context.hasContacts) {
+            replicator.repeatCommit(message.from(), context.now(), context.out());
+        }
         reads.confirm(rounds.confirmedRound());
         beginRoundForReads();
     }

@@ -157,6 +157,23 @@ public final class Roles {
         return founding.deadlineNanos(removal.deadlineNanos(deadline));
     }
 
+    public long deadlineNanos(Predicate<NodeId> inContact, long nowNanos) {
+        if (founding.isAlone() && !context.writes.isPending()) {
+            return Long.MAX_VALUE;
+        }
+        long hangsAtNanos = context.disk.hangsAtNanos();
+        return nowNanos < hangsAtNanos
+                        && !removal.hasReports()
+                        && damage().isNone()
+                        && transitions.role().needsNoTicks(inContact, nowNanos)
+                ? Math.min(hangsAtNanos, transitions.role().overdueAtNanos(inContact))
+                : deadlineNanos();
+    }
+
+    public void setAbsent(Set<NodeId> nodes) {
+        founding.setAbsent(nodes);
+    }
+
     /** See {@link FoundingCheck}. */
     public NodeId rejectedBy() {
         return founding.rejectedBy();
@@ -168,7 +185,7 @@ public final class Roles {
 
     /** Returns the other members that are known to lack a feature. */
     public List<NodeId> membersWithout(PeerFeature feature) {
-        List<NodeId> members = context.others();
+        List<NodeId> members = new ArrayList<>(context.others());
         members.removeIf(member -> !context.features().lacks(member, feature));
         return members;
     }
@@ -232,6 +249,7 @@ public final class Roles {
     }
 
     public void contact(NodeId peer, long atNanos) {
+        context.hasContacts = true;
         if (context.membership().isMember(peer)) {
             transitions.role().contact(peer, atNanos);
         } else {
@@ -252,7 +270,7 @@ public final class Roles {
     }
 
     public boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
-        return transitions.role() instanceof Leader leader && leader.isSteady(inContact, nowNanos);
+        return transitions.role() instanceof Leader leader && leader.needsNoTicks(inContact, nowNanos);
     }
 
     public boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {

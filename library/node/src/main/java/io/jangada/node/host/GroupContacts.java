@@ -8,7 +8,7 @@ import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,13 +26,13 @@ import org.slf4j.LoggerFactory;
  * The row of one group, and the members whose hosts report the same term and leader. Only for the thread of the loop,
  * except for the methods that are marked as thread-safe.
  */
-final class GroupContacts {
+final class GroupContacts implements Predicate<NodeId> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupContacts.class);
 
     private final GroupId group;
     private final HostedGroups groups;
     private final HostHeartbeats heartbeats;
-    private final Set<NodeId> inContact = new HashSet<>();
+    private final List<PeerHost> inContact = new ArrayList<>(2);
     /** For each member without contact, the number of its host's heartbeats when the wait for its row started. */
     private final Map<NodeId, Long> awaitedSince = new ConcurrentHashMap<>();
     /** The nodes that have left the group while this one ran. They may have missed their removal. */
@@ -49,6 +50,10 @@ final class GroupContacts {
     private boolean leaderConfirmed;
 
     private boolean anyWaiting;
+    /** True if a member with contact runs a release before 0.7.0. */
+    private boolean anyOlder;
+
+    private Set<NodeId> absent = Set.of();
 
     /** True if the host of a member runs a group that was recovered from this one. */
     private boolean anySuccessor;
@@ -79,7 +84,7 @@ final class GroupContacts {
     void withdraw() {
         if (row != null) {
             row = null;
-            groups.rowChanged();
+            groups.rowChanged(group);
         }
     }
 
@@ -93,10 +98,10 @@ final class GroupContacts {
             membership = current;
             // A removed node gets no heartbeats, so it must not count those of the hosts.
             members = current.isMember(status.self()) ? current.members() : List.of();
-            inContact.retainAll(members);
+            inContact.removeIf(host -> !members.contains(host.id()));
             awaitedSince.keySet().retainAll(members);
             outdated = true;
-            groups.rowChanged();
+            groups.rowChanged(group);
         }
         long identity = current.identity() != 0 ? current.identity() : committedIdentity;
         if (status.membership().index() <= status.commitIndex()) {
@@ -112,7 +117,7 @@ final class GroupContacts {
         awaitedSince.clear();
         leaderConfirmed = false;
         outdated = true;
-        groups.rowChanged();
+        groups.rowChanged(group);
         return true;
     }
 
@@ -128,24 +133,36 @@ final class GroupContacts {
     /**
      * Passes each member with contact and the time of the contact to the action. On a leader, also former members. Does
      * nothing while the rows are the same and the known contacts are younger than half an election timeout.
+     *
+     * @return whether it has read the rows
      */
-    void refresh(ObjLongConsumer<NodeId> action) {
+    boolean refresh(ObjLongConsumer<NodeId> action) {
         long nowNanos = heartbeats.nanoTime();
         if (!outdated && nowNanos - oldestNanos < timing().electionTimeoutMinNanos() / 2) {
-            return;
+            return false;
+        }
+        oldestNanos = nowNanos;
+        if (!outdated && inContact.size() == members.size() - 1) {
+            inContact.forEach(host -> pass(host.id(), host.heardAtNanos(), action));
+            return false;
         }
         outdated = false;
-        oldestNanos = nowNanos;
         GroupRow own = row;
         anyWaiting = false;
         anySuccessor = false;
+        anyOlder = false;
+        List<NodeId> withoutRow = new ArrayList<>(0);
         for (int i = 0; i < members.size(); i++) {
             NodeId member = members.get(i);
             PeerHost host = heartbeats.peer(member);
+            GroupRow other = host == null ? null : host.row(group);
+            if (other == null && !member.equals(heartbeats.self())) {
+                withoutRow.add(member);
+            }
+            boolean hadContact = inContact.removeIf(known -> known.id().equals(member));
             if (own == null || host == null) {
                 continue;
             }
-            GroupRow other = host.row(group);
             boolean agrees = other != null && own.hasSameLeader(other);
             if (other != null) {
                 GroupRelation relation = GroupRelation.between(own.identity(), other.identity());
@@ -153,7 +170,8 @@ final class GroupContacts {
                 anySuccessor |= relation == GroupRelation.SUCCESSOR;
             }
             if (agrees) {
-                inContact.add(member);
+                inContact.add(host);
+                anyOlder |= !host.readsNotices();
                 awaitedSince.remove(member);
                 leaderConfirmed |= member.equals(own.leader());
             }
@@ -165,13 +183,15 @@ final class GroupContacts {
                 pass(member, backlogAtNanos.getAsLong(), action);
             }
             // The end of a contact wakes the loop, so that contact has lasted until the latest heartbeat.
-            if (agrees || inContact.remove(member)) {
+            if (agrees || hadContact) {
                 pass(member, host.heardAtNanos(), action);
             }
         }
         if (own != null && !former.isEmpty() && own.leader().equals(heartbeats.self())) {
             refreshFormer(own, action);
         }
+        absent = Set.copyOf(withoutRow);
+        return true;
     }
 
     private void pass(NodeId member, long atNanos, ObjLongConsumer<NodeId> action) {
@@ -241,8 +261,24 @@ final class GroupContacts {
         return heartbeats.timing();
     }
 
-    boolean has(NodeId member) {
-        return inContact.contains(member);
+    /** Returns whether a member has contact. */
+    @Override
+    public boolean test(NodeId member) {
+        for (int i = 0; i < inContact.size(); i++) {
+            if (inContact.get(i).id().value() == member.value()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the other members whose hosts are silent or do not run the group. */
+    Set<NodeId> absent() {
+        return absent;
+    }
+
+    boolean anyOlder() {
+        return anyOlder;
     }
 
     /** Returns whether a member runs but has another term or leader. It needs heartbeats of the group. */
@@ -256,14 +292,14 @@ final class GroupContacts {
      */
     long awaitedLagNanos() {
         Membership current = membership;
-        if (!anyWaiting || Quorum.isMajority(current, node -> node.equals(heartbeats.self()) || has(node))) {
+        if (!anyWaiting || Quorum.isMajority(current, node -> node.equals(heartbeats.self()) || test(node))) {
             return 0;
         }
         long lagNanos = 0;
         for (int i = 0; i < members.size(); i++) {
             NodeId member = members.get(i);
             PeerHost host = heartbeats.peer(member);
-            if (host != null && host.row(group) != null && current.isVoter(member) && !has(member)) {
+            if (host != null && host.row(group) != null && current.isVoter(member) && !test(member)) {
                 lagNanos = Math.max(lagNanos, host.lagNanos());
             }
         }

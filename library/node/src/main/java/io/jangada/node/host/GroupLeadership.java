@@ -131,7 +131,7 @@ final class GroupLeadership {
 
     private boolean isReadyTarget(PeerProgress peer, Move move, RaftStatus status) {
         return peer.node().equals(move.target)
-                && contacts.has(move.target)
+                && contacts.test(move.target)
                 && peer.state() == PeerProgress.State.REPLICATE
                 && status.commitIndex() - peer.matchIndex() <= MAX_LAG_ENTRIES;
     }

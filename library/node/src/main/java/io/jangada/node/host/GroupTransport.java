@@ -9,6 +9,7 @@ import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
+import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.HistoryNotice;
@@ -24,15 +25,17 @@ import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.disk.Journal;
+import io.jangada.node.leadership.Fitness;
 import io.jangada.node.life.Standing;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.memory.HostMemory;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.RecentDelays;
-import io.jangada.node.observe.Slowness;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.thread.Outbox;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The view of one group on a {@link io.jangada.node.SharedTransport}. Drops the messages of unrelated groups with the
@@ -47,7 +50,7 @@ public final class GroupTransport implements Transport {
             Journal journal,
             Applier<?> applier,
             Standing standing,
-            Slowness slowness,
+            Fitness fitness,
             LoopReports reports,
             CallWatchdog watchdog) {}
 
@@ -62,6 +65,7 @@ public final class GroupTransport implements Transport {
     private volatile long announcedUntilNanos;
 
     private volatile long requestedTerm;
+    private volatile @Nullable MessageReceiver registered;
 
     public GroupTransport(
             GroupId id, Transport transport, HostedGroups groups, HostHeartbeats heartbeats, HostMembers members) {
@@ -101,7 +105,7 @@ public final class GroupTransport implements Transport {
     /** Returns the timers for the event loop of this group. */
     public LoopTimers timersFor(Parts parts) {
         GroupLeadership leadership = new GroupLeadership(id, this, heartbeats, contacts, parts.inbox);
-        HostedLoop hosted = new HostedLoop(parts, contacts, leadership, groups.loopLag());
+        HostedLoop hosted = new HostedLoop(this, parts, contacts, leadership, groups.loopLag());
         groups.add(id, hosted);
         contacts.publish(parts.raft.status());
         return hosted;
@@ -109,7 +113,7 @@ public final class GroupTransport implements Transport {
 
     @Override
     public void register(GroupId group, MessageReceiver receiver) {
-        transport.register(id, new ForwardingReceiver(receiver) {
+        MessageReceiver filter = new ForwardingReceiver(receiver) {
             @Override
             public void peerSending(NodeId peer) {
                 // The bytes may belong to another group, so HostHeartbeats judges them.
@@ -128,7 +132,22 @@ public final class GroupTransport implements Transport {
                     receiver.receive(Extensions.formFor(receiver, message));
                 }
             }
-        });
+        };
+        transport.register(id, filter);
+        registered = filter;
+    }
+
+    /** Returns whether the host sends this notice together with those of its other groups, at the end of the round. */
+    public boolean collects(CommitNotice notice, Outbox outbox) {
+        return heartbeats.commits().add(id, notice, outbox);
+    }
+
+    /** Takes a notice that has arrived together with those of other groups. Thread-safe. */
+    void receive(CommitNotice notice) {
+        MessageReceiver receiver = registered;
+        if (receiver != null) {
+            receiver.receive(notice);
+        }
     }
 
     /** Records the messages that show who has chosen a transfer. Without a notice, it counts as that of a user. */

@@ -7,6 +7,7 @@ import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
+import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HostHeartbeat;
@@ -14,9 +15,12 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.MovedNotice;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.notice.Notice;
+import io.jangada.core.replication.Notices;
 import io.jangada.node.thread.SignalledWorker;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +38,10 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     /** The group id of the heartbeats. No node can use it. */
     public static final GroupId GROUP = new GroupId(0);
 
-    /** A table costs time for each row. So after a change, it stays the same for one interval for this many rows. */
+    /**
+     * Older hosts get whole tables, which cost time for each row. So after a change, it stays the same for one interval
+     * for this many rows.
+     */
     private static final int ROWS_PER_INTERVAL = 1_000;
 
     private static final long NOTICE_INTERVAL_NANOS = 1_000_000_000;
@@ -50,21 +57,25 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     private final Map<NodeId, PeerHost> peers = new ConcurrentHashMap<>();
 
     private volatile Set<NodeId> members = Set.of();
-    private Map<Long, GroupRow> table = Map.of();
-    private List<GroupId> withoutLeader = List.of();
+    private final RowTable table;
+    private final RowHistory history;
+    private final CommitNotices commits;
     private volatile LeaderPolicy policy = LeaderPolicy.PASSIVE;
     private volatile Announced announced = new Announced(LeaderPolicy.PASSIVE, 0);
     private volatile Set<NodeId> draining = Set.of();
     private volatile int leaders;
-    private volatile long version;
+
     private long nextNanos;
     private long nextTableNanos;
     private long nextNoticeNanos;
     private volatile Function<GroupId, Membership> lastMembers = group -> Membership.NONE;
     private long reportedLagNanos;
     private LeaderPolicy reportedPolicy = LeaderPolicy.PASSIVE;
-    /** True if an error has interrupted the update of the table. */
-    private boolean incomplete;
+    /** The changed groups that are not in a version yet. An error can interrupt an update. */
+    private final Set<Long> changed = new LinkedHashSet<>();
+
+    /** The base of the rows that {@link #tableFor} has returned; 0 for a whole table. */
+    private long base;
 
     /** @param seed must differ between runs, so that no peer keeps the table of the previous run */
     public HostHeartbeats(
@@ -75,7 +86,10 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
         this.timing = timing;
         this.clock = clock;
         this.groups = groups;
-        this.version = (seed >>> 2) + 1;
+        this.table = new RowTable(self);
+        // Releases before 0.7.0 have positive versions.
+        this.history = new RowHistory(Long.MIN_VALUE / 4 * 3 + (seed >>> 2));
+        this.commits = new CommitNotices(this, transport);
         this.nextNanos = clock.nanoTime();
         this.nextTableNanos = nextNanos;
         this.nextNoticeNanos = nextNanos;
@@ -104,7 +118,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
         }
         // The part of the table for that host may have changed.
         if (group.equals(GROUP) ? peer != null && peer.needsAllRows() : groups.runsWithout(group, host)) {
-            groups.rowChanged();
+            groups.rowChanged(group);
         }
     }
 
@@ -114,7 +128,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     void announce(LeaderPolicy next) {
         if (policy != next) {
             policy = next;
-            groups.rowChanged();
+            groups.rowChanged(GROUP);
             updateDraining();
         }
     }
@@ -153,7 +167,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
             boolean mustKnow = peer != null && !peer.isSilent() && peer.policy() != LeaderPolicy.DRAINS;
             if (peer != null
                     && mustKnow
-                    && (latest.policy() != policy || !peer.hasAcknowledged(latest.version(), version))) {
+                    && (latest.policy() != policy || !peer.hasAcknowledged(latest.version(), history.version()))) {
                 return false;
             }
         }
@@ -192,12 +206,11 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
             lagNanos = lagNanos < timing.heartbeatIntervalNanos() ? 0 : lagNanos;
             // A rising lag needs no table of its own: it matters only in elections, and those change rows.
             boolean recovered = lagNanos < reportedLagNanos / 2;
-            if (nowNanos - nextTableNanos >= 0 && (groups.takeChange() || recovered || incomplete)) {
+            if (nowNanos - nextTableNanos >= 0 && (groups.takeChanges(changed) || recovered)) {
                 reportedLagNanos = lagNanos;
-                incomplete = true;
                 updateTable();
-                incomplete = false;
-                nextTableNanos = nowNanos + pauseNanos(table.size(), timing);
+                boolean anyOlder = peers.values().stream().anyMatch(peer -> !peer.isSilent() && !peer.readsNotices());
+                nextTableNanos = nowNanos + (anyOlder ? pauseNanos(table.rows().size(), timing) : 0);
             }
             boolean alive = groups.loopLag().loopsRun(nowNanos);
             members.stream().filter(id -> !id.equals(self)).forEach(this::add);
@@ -205,9 +218,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
                 peer.expire(timing.electionTimeoutMinNanos(), nowNanos);
                 // Other hosts get heartbeats only on demand, so that two former peers do not keep each other connected.
                 if (alive && (members.contains(id) || peer.awaitsAnswer() || leadsWaitingNode(id, peer))) {
-                    transport.send(
-                            GROUP,
-                            Extensions.formFor(transport, peer.next(self, id, version, () -> tableFor(id, peer))));
+                    send(id, peer);
                 } else if (!members.contains(id) && peer.isSilent()) {
                     peers.remove(id);
                 }
@@ -220,18 +231,50 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
         return nextNanos;
     }
 
-    /** Returns the rows of the groups that have this host as a member, that it reports, or that have no leader. */
+    private void send(NodeId host, PeerHost peer) {
+        base = 0;
+        HostHeartbeat heartbeat = peer.next(self, host, history.version(), () -> tableFor(host, peer));
+        Map<Long, GroupRow> rows = heartbeat.table();
+        transport.send(
+                GROUP,
+                rows == null || base == 0
+                        ? Extensions.formFor(transport, heartbeat)
+                        : Notices.encode(
+                                self,
+                                host,
+                                new Notice.Rows(base, heartbeat.version(), heartbeat.acknowledged(), rows)));
+    }
+
+    /**
+     * Returns the rows that a host lacks, of the groups that have it as a member, that it reports, or that have no
+     * leader.
+     */
     private Map<Long, GroupRow> tableFor(NodeId host, PeerHost peer) {
-        Map<Long, GroupRow> part = new HashMap<>(table);
-        if (!peer.needsAllRows()) {
+        Set<Long> changes = peer.readsNotices() ? history.since(peer.acknowledged()) : null;
+        base = changes == null ? 0 : peer.acknowledged();
+        Map<Long, GroupRow> part = new HashMap<>();
+        int otherLeaders = table.leaders();
+        for (Long id : changes == null ? table.rows().keySet() : changes) {
+            GroupRow row = table.rows().get(id);
+            GroupId group = new GroupId(id);
             // A replica without a leader may look for later members, which accept it only after its row.
-            part.entrySet()
-                    .removeIf(row -> !row.getValue().leader().isNone()
-                            && peer.row(new GroupId(row.getKey())) == null
-                            && groups.runsWithout(new GroupId(row.getKey()), host));
+            if (row != null
+                    && (peer.needsAllRows()
+                            || row.leader().isNone()
+                            || peer.row(group) != null
+                            || !groups.runsWithout(group, host))) {
+                part.put(id, row);
+                otherLeaders -= changes == null && table.leads(row) ? 1 : 0;
+            } else if (changes != null) {
+                part.put(id, Notice.Rows.REMOVED);
+            }
         }
-        new HostRow(reportedPolicy, reportedLagNanos, leaders - PeerHost.leadersIn(part, self), true).addTo(part);
+        new HostRow(reportedPolicy, reportedLagNanos, otherLeaders, true).addTo(part);
         return part;
+    }
+
+    CommitNotices commits() {
+        return commits;
     }
 
     private void reportMoves(NodeId host, PeerHost peer) {
@@ -253,18 +296,17 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     }
 
     private void updateTable() {
-        table = groups.table();
-        withoutLeader = PeerHost.withoutLeaderIn(table);
-        leaders = PeerHost.leadersIn(table, self);
-        long next = version + 1;
-        version = next;
+        changed.forEach(group -> table.put(group, groups.rowOf(new GroupId(group))));
+        leaders = table.leaders();
+        history.add(List.copyOf(changed));
         LeaderPolicy current = policy;
         // The fitness is read after the rows, so that no table offers a restarted group before it can lead.
-        boolean fit = groups.reportFitness();
+        boolean fit = groups.reportFitness(changed);
+        changed.clear();
         LeaderPolicy reported = current == LeaderPolicy.SPREADS && !fit ? LeaderPolicy.PASSIVE : current;
         reportedPolicy = reported;
         if (announced.policy() != current) {
-            announced = new Announced(current, next);
+            announced = new Announced(current, history.version());
         }
     }
 
@@ -273,7 +315,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
      * as a member yet, and an idle leader sends it nothing until a heartbeat reports it.
      */
     private boolean leadsWaitingNode(NodeId host, PeerHost peer) {
-        return withoutLeader.stream()
+        return table.withoutLeader().stream()
                 .map(peer::row)
                 .anyMatch(row -> row != null && row.leader().equals(host));
     }
@@ -282,6 +324,16 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     public void receive(Message message) {
         if (ExtensionCodec.decode(message) instanceof HostHeartbeat heartbeat) {
             add(message.from()).received(heartbeat, clock.nanoTime());
+            return;
+        }
+        Notice notice = Notices.decode(message);
+        if (notice instanceof Notice.Rows rows) {
+            add(message.from()).received(rows, self, clock.nanoTime());
+        } else if (notice instanceof Notice.Commits all) {
+            all.commits()
+                    .forEach(each -> groups.deliver(
+                            new GroupId(each.group()),
+                            new CommitNotice(message.from(), self, each.term(), each.index())));
         }
     }
 
@@ -292,8 +344,9 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
 
     @Override
     public void notSent(Message message) {
-        if (ExtensionCodec.decode(message) instanceof HostHeartbeat lost && lost.table() != null) {
-            Optional.ofNullable(peers.get(lost.to())).ifPresent(PeerHost::endWait);
+        if (Notices.typeIn(message) == Notice.Rows.class
+                || (ExtensionCodec.decode(message) instanceof HostHeartbeat lost && lost.table() != null)) {
+            Optional.ofNullable(peers.get(message.to())).ifPresent(PeerHost::endWait);
         }
     }
 

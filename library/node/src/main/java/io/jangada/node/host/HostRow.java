@@ -8,7 +8,8 @@ import java.util.Map;
  * The state of a host itself. It is the row of group 0 in the heartbeats, which older versions neither send nor read.
  *
  * @param lagNanos the {@link LoopLag} of the host, or 0 if it is too short to disturb an election
- * @param otherLeaders the number of groups that the host leads and whose rows the receiver does not get
+ * @param otherLeaders the number of groups that the host leads and whose rows the receiver does not get. Among changed
+ *     rows, it counts all groups that the host leads
  * @param readsParts false for a version that needs the rows of all groups to count the leaders of a host
  */
 record HostRow(LeaderPolicy policy, long lagNanos, int otherLeaders, boolean readsParts) {

@@ -1,20 +1,25 @@
 package io.jangada.node.host;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
+import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.disk.SharedJournal;
 import io.jangada.node.memory.HostMemory;
+import io.jangada.node.thread.Mailbox;
 import io.jangada.node.thread.SignalledWorker;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +32,8 @@ public final class HostedGroups extends SignalledWorker {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
-    private final AtomicBoolean changed = new AtomicBoolean();
+    private final Mailbox<GroupId> changed = new Mailbox<>();
+    private final Set<GroupId> unfit = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
     private final ComparisonBudget budget = new ComparisonBudget();
     private final HostMemory memory = new HostMemory();
@@ -74,13 +80,20 @@ public final class HostedGroups extends SignalledWorker {
 
     void remove(GroupId group) {
         loops.remove(group);
-        rowChanged();
+        rowChanged(group);
     }
 
     void wake(GroupId group) {
         HostedLoop loop = loops.get(group);
         if (loop != null) {
             loop.wake();
+        }
+    }
+
+    void deliver(GroupId group, CommitNotice notice) {
+        HostedLoop loop = loops.get(group);
+        if (loop != null) {
+            loop.receive(notice);
         }
     }
 
@@ -102,31 +115,51 @@ public final class HostedGroups extends SignalledWorker {
                 .toList();
     }
 
-    /** Returns whether all running groups are fit to lead. {@link #takeChange} reports when the result is outdated. */
-    boolean reportFitness() {
-        boolean fit = !loopLag.isTooSlowToLead() && loops.values().stream().noneMatch(HostedLoop::isUnfitToLead);
+    /**
+     * Returns whether all running groups are fit to lead. {@link #takeChanges} reports when the result is outdated.
+     *
+     * @param changedGroups the groups that may have become unfit since the latest pass
+     */
+    boolean reportFitness(Set<Long> changedGroups) {
+        changedGroups.forEach(group -> checkFitness(new GroupId(group), loops.get(new GroupId(group))));
+        boolean fit = isFit();
         reportedFit = fit;
         return fit;
     }
 
-    void rowChanged() {
-        changed.set(true);
+    private boolean isFit() {
+        return unfit.isEmpty() && !loopLag.isTooSlowToLead();
     }
 
-    /** Returns whether {@link #table} has changed since the previous call. */
-    boolean takeChange() {
-        return changed.getAndSet(false);
+    private void checkFitness(GroupId group, @Nullable HostedLoop loop) {
+        if (loop != null && loop.isUnfitToLead()) {
+            unfit.add(group);
+        } else if (!unfit.isEmpty()) {
+            unfit.remove(group);
+        }
     }
 
-    Map<Long, GroupRow> table() {
-        Map<Long, GroupRow> table = new HashMap<>(loops.size() * 4 / 3 + 1);
-        loops.forEach((group, loop) -> {
-            GroupRow row = loop.row();
-            if (row != null) {
-                table.put(group.value(), row);
-            }
-        });
-        return table;
+    /** Records a change of the row of a group, or of the host itself. */
+    void rowChanged(GroupId group) {
+        changed.add(group);
+    }
+
+    /**
+     * Adds the groups whose rows have changed since the previous call. Returns whether the set has any. Only for one
+     * thread.
+     */
+    boolean takeChanges(Set<Long> groups) {
+        while (!changed.isEmpty()) {
+            groups.add(requireNonNull(changed.peek()).value());
+            changed.poll();
+        }
+        return !groups.isEmpty();
+    }
+
+    @Nullable
+    GroupRow rowOf(GroupId group) {
+        HostedLoop loop = loops.get(group);
+        return loop == null ? null : loop.row();
     }
 
     /** Makes all groups measure their free space, because one of them has too little. */
@@ -147,12 +180,11 @@ public final class HostedGroups extends SignalledWorker {
             boolean all = spaceLow.getAndSet(false);
             // The groups usually share a disk, so they take turns to measure it.
             long turn = passes++ % Math.max(1, loops.size());
-            boolean fit = !loopLag.isTooSlowToLead();
             boolean ready = !loops.isEmpty();
             for (HostedLoop loop : loops.values()) {
                 loop.check(nowNanos);
                 ready &= loop.isReady();
-                fit &= !loop.isUnfitToLead();
+                checkFitness(loop.leadership().group(), loop);
                 if (all || turn-- == 0) {
                     loop.measureSpace();
                 }
@@ -161,8 +193,9 @@ public final class HostedGroups extends SignalledWorker {
                 LOG.info("this host is ready in all its {} running groups", loops.size());
             }
             wasReady = ready;
-            if (fit != reportedFit) {
-                rowChanged();
+            unfit.removeIf(group -> !loops.containsKey(group));
+            if (isFit() != reportedFit) {
+                rowChanged(HostHeartbeats.GROUP);
             }
         }
         return Math.min(nextNanos, probeNanos);

@@ -3,15 +3,16 @@ package io.jangada.node.host;
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
+import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.disk.Journal;
+import io.jangada.node.leadership.Fitness;
 import io.jangada.node.life.Standing;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
-import io.jangada.node.observe.Slowness;
 import io.jangada.node.request.Inbox;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -20,8 +21,16 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timers of a node with a {@link io.jangada.node.SharedTransport}. While the group is idle, the loop runs only if a
- * request or a message arrives, or if another host changes its row or becomes silent.
+ * The timers of a node with a {@link io.jangada.node.SharedTransport}. A steady group has none. Each turn computes one
+ * deadline from the work that is open, and progress postpones it:
+ *
+ * <ul>
+ *   <li>The core needs a tick if an answer or a write is overdue.
+ *   <li>The checks run if the state machine makes no progress, and once after the last turn.
+ * </ul>
+ *
+ * After that, the group is idle: its loop runs only if a request or a message arrives, or if another host changes its
+ * row or becomes silent.
  *
  * <p>This class only omits ticks and delays timeouts. The safety of the protocol depends on neither.
  */
@@ -32,7 +41,8 @@ final class HostedLoop extends LoopTimers {
     private final Raft raft;
     private final Applier<?> applier;
     private final Standing standing;
-    private final Slowness slowness;
+    private final Fitness fitness;
+    private final GroupTransport transport;
     private final GroupContacts contacts;
     private final GroupLeadership leadership;
     private final ApplyLag lag;
@@ -43,15 +53,11 @@ final class HostedLoop extends LoopTimers {
 
     private final ObjLongConsumer<NodeId> onContact = this::contact;
 
-    /**
-     * The delay of the ticks of a busy leader while the shared heartbeats keep its followers. Otherwise thousands of
-     * busy groups would use the processors only for their heartbeats.
-     */
-    private final long steadyDelayNanos;
+    private final long patienceNanos;
+    /** The time of the latest checks, or of the first turn after an idle period. */
+    private long checkedAtNanos;
 
-    /** The time by which the next tick is later than the core has asked. */
-    private long delayNanos;
-
+    private volatile long roundAtNanos = Long.MAX_VALUE;
     private volatile boolean idle;
     /** True if the disk hangs or has too little space. */
     private volatile boolean diskUnfit;
@@ -65,25 +71,33 @@ final class HostedLoop extends LoopTimers {
 
     private long checkedTurn;
 
-    HostedLoop(GroupTransport.Parts parts, GroupContacts contacts, GroupLeadership leadership, LoopLag loopLag) {
+    HostedLoop(
+            GroupTransport transport,
+            GroupTransport.Parts parts,
+            GroupContacts contacts,
+            GroupLeadership leadership,
+            LoopLag loopLag) {
         super(parts.raft(), parts.watchdog());
+        this.transport = transport;
         this.raft = parts.raft();
         this.contacts = contacts;
         this.leadership = leadership;
         this.applier = parts.applier();
         this.standing = parts.standing();
-        this.slowness = parts.slowness();
+        this.fitness = parts.fitness();
         this.lag = new ApplyLag(applier::appliedIndex, raft.status().lastIndex());
         this.loopLag = loopLag;
         this.inbox = parts.inbox();
         this.journal = parts.journal();
         this.reports = parts.reports();
-        this.steadyDelayNanos = contacts.timing().electionTimeoutMinNanos() / 2;
+        this.patienceNanos = contacts.timing().electionTimeoutMinNanos() / 2;
     }
 
+    /** Some duties observe a busy node, for example its speed. This needs no timer, because the node has turns. */
     @Override
-    public long checkIntervalNanos(Timing timing) {
-        return Math.max(timing.heartbeatIntervalNanos(), steadyDelayNanos);
+    public boolean needsChecks(Timing timing, long nowNanos) {
+        checkedAtNanos = idle ? nowNanos : checkedAtNanos;
+        return nowNanos - checkedAtNanos >= timing.electionTimeoutMaxNanos();
     }
 
     @Override
@@ -93,7 +107,13 @@ final class HostedLoop extends LoopTimers {
             draining = leadership.drainingHosts();
             raft.setDraining(draining);
         }
-        contacts.refresh(onContact);
+        refresh();
+    }
+
+    private void refresh() {
+        if (contacts.refresh(onContact)) {
+            raft.setAbsent(contacts.absent());
+        }
     }
 
     private void contact(NodeId member, long atNanos) {
@@ -106,38 +126,41 @@ final class HostedLoop extends LoopTimers {
 
     @Override
     public boolean isTickDue(RaftStatus status, long nowNanos) {
+        publish(status, nowNanos);
+        return nowNanos >= Math.min(tickNanos(status, nowNanos), roundAtNanos);
+    }
+
+    private void publish(RaftStatus status, long nowNanos) {
         if (contacts.publish(status)) {
-            contacts.refresh(onContact);
+            refresh();
+            leadership.recordTenure(status, nowNanos);
             if (contacts.seesSuccessor()) {
                 inbox.wake();
             }
         }
-        leadership.recordTenure(status, nowNanos);
         diskUnfit = !raft.hasAmpleSpace() || raft.diskStall(nowNanos).isThere();
-        commitIndex = status.commitIndex();
-        long overdueNanos = nowNanos - raft.nextDeadline();
-        if (status.leads()) {
-            idle = overdueNanos >= 0
-                    && overdueNanos < ROUND_INTERVAL_NANOS
-                    && raft.checkIdle(contacts::has, nowNanos)
-                    && !contacts.anyWaiting();
-        } else {
-            idle = raft.checkIdle(contacts::has, nowNanos);
+        roundAtNanos = status.leads() ? raft.nextDeadline() + ROUND_INTERVAL_NANOS : Long.MAX_VALUE;
+    }
+
+    private long tickNanos(RaftStatus status, long nowNanos) {
+        boolean leads = status.leads();
+        long atNanos = leads && contacts.anyWaiting() ? raft.nextDeadline() : raft.nextDeadline(contacts, nowNanos);
+        if (atNanos == Long.MAX_VALUE) {
+            if (!leads || !contacts.anyOlder() || raft.checkIdle(contacts, nowNanos)) {
+                return atNanos;
+            }
+            atNanos = raft.nextDeadline() + patienceNanos;
         }
-        boolean steady = !idle
-                && overdueNanos < steadyDelayNanos
-                && !contacts.anyWaiting()
-                && raft.isSteady(contacts::has, nowNanos);
         // Only these roles lose their progress by a timeout. A late answer to a pre-vote counts in the next round.
-        boolean awaitsAnswers = status.leads() || status.role() == RoleName.CANDIDATE;
-        long lagDelayNanos = loopLag.tickDelayNanos(awaitsAnswers ? contacts.awaitedLagNanos() : 0, nowNanos);
-        long wantedNanos = Math.max(steady ? steadyDelayNanos : 0, lagDelayNanos);
-        boolean due = !idle && overdueNanos >= wantedNanos;
+        boolean awaitsAnswers = leads || status.role() == RoleName.CANDIDATE;
+        return delayed(atNanos, awaitsAnswers ? contacts.awaitedLagNanos() : 0, nowNanos);
+    }
+
+    private long delayed(long atNanos, long peerLagNanos, long nowNanos) {
         // The lag may end soon, for example after a pause of the process. So a later turn looks at it again.
-        long longestNanos =
-                (due ? 0 : Math.max(0, overdueNanos)) + contacts.timing().electionTimeoutMaxNanos();
-        delayNanos = Math.min(wantedNanos, longestNanos);
-        return due;
+        return Math.min(
+                atNanos + loopLag.tickDelayNanos(peerLagNanos, nowNanos),
+                Math.max(atNanos, nowNanos) + contacts.timing().electionTimeoutMaxNanos());
     }
 
     @Override
@@ -147,14 +170,20 @@ final class HostedLoop extends LoopTimers {
     }
 
     @Override
-    public long deadlineNanos(RaftStatus status) {
-        if (contacts.publish(status)) {
-            return raft.nextDeadline();
+    public long deadlineNanos(RaftStatus status, boolean ticks, boolean checked, long nowNanos) {
+        if (checked) {
+            checkedAtNanos = nowNanos;
+            publish(status, nowNanos);
         }
-        if (!idle) {
-            return raft.nextDeadline() + delayNanos;
+        commitIndex = status.commitIndex();
+        long waitsSinceNanos = Math.min(fitness.observe(status, nowNanos), checked ? Long.MAX_VALUE : nowNanos);
+        long dueNanos = ticks ? tickNanos(status, nowNanos) : Long.MAX_VALUE;
+        if (waitsSinceNanos != Long.MAX_VALUE) {
+            dueNanos =
+                    Math.min(dueNanos, delayed(Math.max(waitsSinceNanos, checkedAtNanos) + patienceNanos, 0, nowNanos));
         }
-        return status.leads() ? raft.nextDeadline() + ROUND_INTERVAL_NANOS : Long.MAX_VALUE;
+        idle = dueNanos == Long.MAX_VALUE;
+        return dueNanos;
     }
 
     @Override
@@ -180,8 +209,8 @@ final class HostedLoop extends LoopTimers {
         return contacts.row();
     }
 
-    @Override
-    public boolean isIdle() {
+    /** Thread-safe. */
+    boolean isIdle() {
         return idle && row() != null;
     }
 
@@ -209,6 +238,11 @@ final class HostedLoop extends LoopTimers {
         inbox.wake();
     }
 
+    /** Thread-safe. */
+    void receive(CommitNotice notice) {
+        transport.receive(notice);
+    }
+
     /** Makes the journal measure the free space. Thread-safe. */
     void measureSpace() {
         journal.wake();
@@ -216,7 +250,7 @@ final class HostedLoop extends LoopTimers {
 
     /** Looks for a blocked loop and for blocked or lagging user code. Only for the thread of {@link HostedGroups}. */
     void check(long nowNanos) {
-        rests = slowness.rests(nowNanos);
+        rests = fitness.slowness().rests(nowNanos);
         lag.check(commitIndex);
         long turn = runningTurn;
         boolean blocked = turn != 0 && turn == checkedTurn;
@@ -225,7 +259,7 @@ final class HostedLoop extends LoopTimers {
             // Otherwise the heartbeats of the host would keep a leader that does no work.
             contacts.withdraw();
         }
-        if (blocked || hasCalls() || inbox.memory().needsTurn()) {
+        if (blocked || nowNanos >= roundAtNanos || hasCalls() || inbox.memory().needsTurn()) {
             wake();
         }
     }

@@ -4,9 +4,10 @@ import io.jangada.api.GroupId;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.notice.Notice;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +28,13 @@ final class PeerHost {
     private final NodeId id;
     private final Consumer<GroupId> changed;
     /** Empty while the host is silent. */
-    private volatile Map<Long, GroupRow> table = Map.of();
+    private final RowTable table;
 
     private volatile HostRow hostRow = HostRow.ABSENT;
     private volatile int leaders;
-    private volatile List<GroupId> withoutLeader = List.of();
+
     private volatile long heardAtNanos;
-    private long version;
+    private volatile long version;
     private long acknowledged;
     private long sentVersion;
     /** The number of intervals for which the sent table still delays the next one. */
@@ -52,6 +53,11 @@ final class PeerHost {
     PeerHost(NodeId id, Consumer<GroupId> changed) {
         this.id = id;
         this.changed = changed;
+        this.table = new RowTable(id);
+    }
+
+    NodeId id() {
+        return id;
     }
 
     HeartbeatArrivals arrivals() {
@@ -61,12 +67,12 @@ final class PeerHost {
     /** Returns null if the host is silent or does not run the group. */
     @Nullable
     GroupRow row(GroupId group) {
-        return table.get(group.value());
+        return table.rows().get(group.value());
     }
 
     /** Returns the number of intervals for which a missing acknowledgement can delay the next table of the host. */
     int tableWaits() {
-        return table.size() / ROWS_PER_WAIT;
+        return table.rows().size() / ROWS_PER_WAIT;
     }
 
     LeaderPolicy policy() {
@@ -83,20 +89,18 @@ final class PeerHost {
     }
 
     /** Returns the groups that the host runs without a leader. */
-    List<GroupId> withoutLeader() {
-        return withoutLeader;
+    Set<GroupId> withoutLeader() {
+        return table.withoutLeader();
     }
 
-    static List<GroupId> withoutLeaderIn(Map<Long, GroupRow> table) {
-        return table.entrySet().stream()
-                .filter(row -> row.getValue().leader().isNone())
-                .map(row -> new GroupId(row.getKey()))
-                .toList();
+    /** Returns whether the host reads {@link Notice.Rows} and {@link Notice.Commits}, and asks for lost commits. */
+    boolean readsNotices() {
+        return version < 0;
     }
 
-    static int leadersIn(Map<Long, GroupRow> table, NodeId host) {
-        return (int)
-                table.values().stream().filter(row -> row.leader().equals(host)).count();
+    /** Returns the version of this host's table that the other host has. */
+    synchronized long acknowledged() {
+        return acknowledged;
     }
 
     /** Returns whether the host has one of these versions of this host's table. */
@@ -120,8 +124,18 @@ final class PeerHost {
             missed = 0;
         }
         if (sent != null && heartbeat.version() != version) {
-            replace(heartbeat.version(), sent);
+            update(heartbeat.version(), sent, true);
         }
+    }
+
+    /** Applies changed rows if they continue the known table. Otherwise they count as a heartbeat without a table. */
+    synchronized void received(Notice.Rows changes, NodeId self, long nowNanos) {
+        if (changes.base() <= version && version < changes.version()) {
+            heardAtNanos = nowNanos;
+            update(changes.version(), changes.rows(), false);
+        }
+        awaitsAnswer = true;
+        received(new HostHeartbeat(id, self, changes.version(), changes.acknowledged(), null), nowNanos);
     }
 
     /** Keeps the table while other bytes of the host arrive, because its heartbeats wait after them. */
@@ -138,7 +152,7 @@ final class PeerHost {
     synchronized void expire(long timeoutNanos, long nowNanos) {
         if (version != 0 && ++missed >= MIN_MISSED && nowNanos - heardAtNanos >= timeoutNanos) {
             endWait();
-            replace(0, Map.of());
+            update(0, Map.of(), true);
         }
     }
 
@@ -154,28 +168,25 @@ final class PeerHost {
         return version == 0;
     }
 
-    private void replace(long newVersion, Map<Long, GroupRow> sent) {
-        Map<Long, GroupRow> previous = table;
+    private void update(long newVersion, Map<Long, GroupRow> sent, boolean complete) {
         HostRow previousRow = hostRow;
         boolean previouslyAll = needsAllRows();
+        // After an upgrade or a rollback, the groups must follow other rules, even if their rows are the same.
+        boolean otherRelease = newVersion < 0 != readsNotices();
         Map<Long, GroupRow> next = new HashMap<>(sent);
         version = newVersion;
         hostRow = HostRow.takeFrom(next);
-        table = next;
-        leaders = leadersIn(next, id) + hostRow.otherLeaders();
-        withoutLeader = withoutLeaderIn(next);
+        if (complete) {
+            table.rows().keySet().forEach(group -> next.putIfAbsent(group, Notice.Rows.REMOVED));
+        }
+        next.entrySet()
+                .removeIf(row ->
+                        !table.put(row.getKey(), row.getValue().term() < 0 ? null : row.getValue()) && !otherRelease);
+        leaders = (complete ? table.leaders() : 0) + hostRow.otherLeaders();
         if (!hostRow.equals(previousRow) || needsAllRows() != previouslyAll) {
             changed.accept(HostHeartbeats.GROUP);
         }
-        next.forEach((group, row) -> {
-            if (!row.equals(previous.get(group))) {
-                changed.accept(new GroupId(group));
-            }
-        });
-        previous.keySet().stream()
-                .filter(group -> !next.containsKey(group))
-                .map(GroupId::new)
-                .forEach(changed);
+        next.keySet().forEach(group -> changed.accept(new GroupId(group)));
     }
 
     /** Ends the wait for the sent table, because its acknowledgement may never arrive. */

@@ -47,16 +47,22 @@ public final class Fitness implements Duty {
     public long run(Turn turn) {
         timeoutNanos = turn.electionNanos();
         RaftStatus status = turn.status();
-        long applied = applier.appliedIndex();
-        if (applied != appliedIndex || applied >= dueIndex) {
-            appliedIndex = applied;
-            dueIndex = status.commitIndex();
-            progressNanos = turn.nowNanos();
-        }
+        observe(status, turn.nowNanos());
         if (!status.leads()) {
             reportChange(status, turn);
         }
         return WITH_TICKS;
+    }
+
+    /** Returns the time since which the state machine has had work without progress, or {@link Long#MAX_VALUE}. */
+    public long observe(RaftStatus status, long nowNanos) {
+        long applied = applier.appliedIndex();
+        if (applied != appliedIndex || applied >= dueIndex) {
+            appliedIndex = applied;
+            dueIndex = status.commitIndex();
+            progressNanos = nowNanos;
+        }
+        return applied < dueIndex ? progressNanos : Long.MAX_VALUE;
     }
 
     /** Returns whether the state machine has had work, but no progress, for this many longest election timeouts. */
@@ -82,7 +88,7 @@ public final class Fitness implements Duty {
         return overloaded.test(nowNanos);
     }
 
-    Slowness slowness() {
+    public Slowness slowness() {
         return slowness;
     }
 

@@ -5,6 +5,7 @@ import io.jangada.api.internal.Addresses;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
+import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -15,6 +16,7 @@ import io.jangada.node.thread.Outbox;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 
 /** The use of the transport by one node, as far as its life cycle permits it. Only for the thread of the loop. */
 public final class Connections {
@@ -23,11 +25,19 @@ public final class Connections {
     private final Raft raft;
     private final Transport transport;
     private final Inbox<?> inbox;
+    private final BiPredicate<CommitNotice, Outbox> collector;
     private final Map<NodeId, String> newAddresses = new HashMap<>(0);
     private boolean identityIsUncommitted;
     private boolean silent;
 
-    public Connections(GroupId group, Raft raft, Transport transport, Inbox<?> inbox) {
+    /** @param collector returns whether it sends a notice together with those of other groups */
+    public Connections(
+            GroupId group,
+            Raft raft,
+            Transport transport,
+            Inbox<?> inbox,
+            BiPredicate<CommitNotice, Outbox> collector) {
+        this.collector = collector;
         this.group = group;
         this.raft = raft;
         this.transport = transport;
@@ -36,7 +46,7 @@ public final class Connections {
 
     /** Passes a message to the transport when the outbox is handed over. */
     public void send(Message message, Outbox outbox) {
-        if (silent) {
+        if (silent || (message instanceof CommitNotice notice && collector.test(notice, outbox))) {
             return;
         }
         outbox.send(() -> {

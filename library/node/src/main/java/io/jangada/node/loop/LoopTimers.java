@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 public class LoopTimers {
     private final Raft raft;
     private final CallWatchdog watchdog;
+    private long checkedAtNanos;
 
     public LoopTimers(Raft raft, CallWatchdog watchdog) {
         this.raft = raft;
@@ -29,27 +30,28 @@ public class LoopTimers {
         return watchdog.hasCalls();
     }
 
-    /** Returns the longest time for which the turns of a busy node run without checks. */
-    public long checkIntervalNanos(Timing timing) {
-        return timing.heartbeatIntervalNanos();
+    /** Returns whether a busy node has run without checks for too long. */
+    public boolean needsChecks(Timing timing, long nowNanos) {
+        return nowNanos - checkedAtNanos >= timing.heartbeatIntervalNanos();
     }
 
     public void turnStarts() {}
 
     public void turnEnded() {}
 
-    /** Returns whether the latest checks have planned no tick. Thread-safe. */
-    public boolean isIdle() {
-        return false;
-    }
-
     public boolean isTickDue(RaftStatus status, long nowNanos) {
         return raft.nextDeadline() - nowNanos <= 0;
     }
 
-    /** Returns the time of the next turn that the core needs. */
-    public long deadlineNanos(RaftStatus status) {
-        return raft.nextDeadline();
+    /**
+     * Returns the time of the next checks. Called at the end of each turn.
+     *
+     * @param ticks whether the life cycle permits ticks
+     * @param checked whether this turn has run the checks
+     */
+    public long deadlineNanos(RaftStatus status, boolean ticks, boolean checked, long nowNanos) {
+        checkedAtNanos = checked ? nowNanos : checkedAtNanos;
+        return ticks ? raft.nextDeadline() : Long.MAX_VALUE;
     }
 
     /** Runs the watchdog before the loop waits. Returns the time of the next turn that the watchdog needs. */

@@ -46,13 +46,10 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     private final LoopMeter meter;
     private final LoopTimers timers;
     private final Clock clock;
-    private long checkIntervalNanos;
-    private long checkedAtNanos;
-
-    /** The time of the next checks, and the deadline of the core from which it was computed. */
+    /** The time of the next checks, and the part of it that the duties and the watchdog have asked for. */
     private long dueNanos;
 
-    private long coreDeadlineNanos;
+    private long dutyNanos;
 
     public NodeLoop(
             CoreSteps steps,
@@ -76,7 +73,6 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.meter = meter;
         this.timers = timers;
         this.clock = clock;
-        this.checkIntervalNanos = timers.checkIntervalNanos(steps.timing());
     }
 
     /** See {@code PublishedProgress}. Thread-safe. */
@@ -131,45 +127,29 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             executor.passReachedRequests();
         }
         long nowNanos = clock.nanoTime();
-        if (duties.isWoken() || nowNanos >= dueNanos || nowNanos - checkedAtNanos >= checkIntervalNanos) {
-            runChecks(nowNanos);
-        } else {
-            planChecks(tookRequests, nowNanos);
-        }
-        submitter.releaseBarriers();
-    }
-
-    /** Makes the next checks earlier if the input of this turn requires that. */
-    private void planChecks(boolean tookRequests, long nowNanos) {
-        long coreNanos = raft.nextDeadline();
-        if (coreNanos - coreDeadlineNanos < 0) {
-            dueNanos = Math.min(dueNanos, coreNanos);
-        }
-        if (tookRequests) {
-            dueNanos = Math.min(dueNanos, submitter.nextDeadline(nowNanos));
-        }
-        if (steps.status().leads()) {
+        boolean checks = timers.needsChecks(steps.timing(), nowNanos) || duties.isWoken() || nowNanos >= dueNanos;
+        if (checks) {
+            nowNanos = runChecks(nowNanos);
+        } else if (steps.status().leads()) {
             // The progress of the members must be at most one heartbeat interval old.
             reports.turnEnded(raft, steps.status(), steps.timing(), nowNanos);
         }
-        if (timers.isIdle()) {
-            dueNanos = Math.min(dueNanos, checkedAtNanos + checkIntervalNanos);
-        }
+        dueNanos = Math.min(dutyNanos, submitter.nextDeadline(nowNanos));
+        dueNanos = Math.min(dueNanos, timers.deadlineNanos(steps.status(), standing.ticks(), checks, nowNanos));
+        submitter.releaseBarriers();
     }
 
-    private void runChecks(long startNanos) {
+    /** Returns the time after the checks. */
+    private long runChecks(long startNanos) {
         steps.publishProgress(startNanos);
-        long dutyNanos = duties.run(steps.at(startNanos));
+        dutyNanos = duties.run(steps.at(startNanos));
         if (standing.ticks() && timers.isTickDue(steps.status(), startNanos)) {
             steps.step(TICK);
         }
         long nowNanos = clock.nanoTime();
         submitter.expire(steps, nowNanos);
-        checkedAtNanos = nowNanos;
-        coreDeadlineNanos = raft.nextDeadline();
-        long tickNanos = standing.ticks() ? timers.deadlineNanos(steps.status()) : Long.MAX_VALUE;
-        dueNanos = Math.min(tickNanos, submitter.nextDeadline(nowNanos));
-        dueNanos = Math.min(dueNanos, Math.min(dutyNanos, timers.beforeWaiting(nowNanos)));
+        dutyNanos = Math.min(dutyNanos, timers.beforeWaiting(nowNanos));
+        return nowNanos;
     }
 
     private void takeReports() {
@@ -197,8 +177,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         } else if (report instanceof Inbox.Failed failed) {
             steps.fail(failed.what(), failed.cause());
         } else if (report instanceof Inbox.Reconfigured changed) {
-            checkIntervalNanos =
-                    timers.checkIntervalNanos(changed.config().raft().timing());
+
             submitter.configure(changed.config());
             steps.configure(changed.config());
             // After the step, so that a snapshot of the new policy is compacted with the new limits.

@@ -20,6 +20,8 @@ abstract class RequestTable<T extends Request> {
     /** A lower bound of the open deadlines, which need not be in order of arrival; valid if any request is open. */
     private long firstDeadlineNanos;
 
+    private long reviewAtNanos = Long.MAX_VALUE;
+
     void configure(NodeConfig config) {
         retryNanos = config.raft().timing().electionTimeoutMinNanos();
     }
@@ -60,6 +62,7 @@ abstract class RequestTable<T extends Request> {
 
     /** Fails overdue requests. Returns those to submit again. */
     public final List<T> expire(RaftStatus status, long nowNanos) {
+        reviewAtNanos = nowNanos < reviewAtNanos ? reviewAtNanos : Long.MAX_VALUE;
         if (open.isEmpty() || (nowNanos - nextScanNanos < 0 && nowNanos - firstDeadlineNanos < 0)) {
             return List.of();
         }
@@ -87,6 +90,11 @@ abstract class RequestTable<T extends Request> {
     }
 
     final long nextDeadline(long nowNanos) {
-        return open.isEmpty() ? Long.MAX_VALUE : Math.min(nowNanos + retryNanos, firstDeadlineNanos);
+        if (open.isEmpty()) {
+            reviewAtNanos = Long.MAX_VALUE;
+            return Long.MAX_VALUE;
+        }
+        reviewAtNanos = Math.min(reviewAtNanos, nowNanos + retryNanos);
+        return Math.min(reviewAtNanos, firstDeadlineNanos);
     }
 }

@@ -126,20 +126,7 @@ public class Rounds extends SignalledWorker {
             return;
         }
         alarmNanos = Long.MAX_VALUE;
-        for (int i = timed.size() - 1; i >= 0; i--) {
-            Member member = timed.get(i);
-            long atNanos = member.deadlineNanos;
-            if (atNanos != Long.MAX_VALUE && (atNanos > nowNanos || dueNanos(atNanos) > nowNanos)) {
-                alarmNanos = Math.min(alarmNanos, atNanos);
-                continue;
-            }
-            timed.set(i, timed.get(timed.size() - 1));
-            timed.remove(timed.size() - 1);
-            member.listed = false;
-            if (atNanos != Long.MAX_VALUE) {
-                member.enqueue();
-            }
-        }
+        timed.removeIf(member -> !member.waitsAt(nowNanos));
         searchPauseEndNanos = nowNanos + timed.size() * SEARCH_PAUSE_NANOS;
     }
 
@@ -219,6 +206,18 @@ public class Rounds extends SignalledWorker {
             if (enqueue()) {
                 wake();
             }
+        }
+
+        /** Queues this member if it is due. Returns whether it still has a deadline. */
+        private boolean waitsAt(long nowNanos) {
+            listed =
+                    deadlineNanos != Long.MAX_VALUE && (deadlineNanos > nowNanos || dueNanos(deadlineNanos) > nowNanos);
+            if (listed) {
+                alarmNanos = Math.min(alarmNanos, deadlineNanos);
+            } else if (deadlineNanos != Long.MAX_VALUE) {
+                enqueue();
+            }
+            return listed;
         }
 
         /** Makes another step follow. Returns whether the caller must request a round for it. */

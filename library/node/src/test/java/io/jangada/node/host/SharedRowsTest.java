@@ -7,6 +7,8 @@ import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.notice.Notice;
+import io.jangada.core.replication.Notices;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.Test;
 class SharedRowsTest {
     private final VirtualHosts hosts = new VirtualHosts(1);
     private final Map<Long, GroupRow> sentToHost2 = new HashMap<>();
+
+    private int changedRows;
 
     SharedRowsTest() {
         hosts.lost = (group, message) -> {
@@ -25,6 +29,11 @@ class SharedRowsTest {
                     sentToHost2.clear();
                     sentToHost2.putAll(table);
                 }
+            } else if (Notices.decode(message) instanceof Notice.Rows changes
+                    && message.to().value() == 2) {
+                changedRows += changes.rows().size();
+                sentToHost2.putAll(changes.rows());
+                sentToHost2.values().removeIf(Notice.Rows.REMOVED::equals);
             }
             return false;
         };
@@ -40,6 +49,10 @@ class SharedRowsTest {
 
     @Test
     void aHostGetsTheCommonRowsAndTheNumberOfOtherLeaders() {
+        Map<Long, GroupRow> table = new HashMap<>();
+        new HostRow(LeaderPolicy.PASSIVE, 0, 0, true).addTo(table);
+        replaceHost2(table);
+
         assertThat(HostRow.takeFrom(sentToHost2).otherLeaders()).isEqualTo(hosts.leader(2) == 1 ? 2 : 1);
         assertThat(sentToHost2).containsOnlyKeys(1L);
     }
@@ -61,11 +74,41 @@ class SharedRowsTest {
 
     @Test
     void anOlderHostGetsAllRows() {
+        replaceHost2(Map.of());
+
+        assertThat(sentToHost2).containsOnlyKeys(0L, 1L, 2L, 3L);
+    }
+
+    /** Continues with the heartbeats of a release before 0.7.0. */
+    private void replaceHost2(Map<Long, GroupRow> table) {
         hosts.kill(2);
         for (int i = 0; i < 5; i++) {
-            hosts.deliver(0, new HostHeartbeat(NodeId.of(2), NodeId.of(1), 7, 0, Map.of()));
+            hosts.deliver(0, new HostHeartbeat(NodeId.of(2), NodeId.of(1), 7, 0, table));
             hosts.pass(50);
         }
-        assertThat(sentToHost2).containsOnlyKeys(0L, 1L, 2L, 3L);
+    }
+
+    @Test
+    void aHostGetsOnlyTheRowsThatHaveChanged() {
+        hosts.membership = Membership.ofVoters(NodeId.of(1), NodeId.of(2));
+        for (long group = 4; group <= 50; group++) {
+            hosts.start(1, group);
+            hosts.start(2, group);
+        }
+        hosts.pass(5_000);
+        hosts.lost = hosts.lost.or((group, message) -> {
+            assertThat(ExtensionCodec.decode(message) instanceof HostHeartbeat heartbeat ? heartbeat.table() : null)
+                    .isNull();
+            return false;
+        });
+        changedRows = 0;
+
+        hosts.stop(1, 7);
+        hosts.pass(200);
+
+        assertThat(changedRows)
+                .as("the group and the host, until they are acknowledged")
+                .isBetween(2, 4);
+        assertThat(sentToHost2).hasSize(48).doesNotContainKey(7L);
     }
 }

@@ -95,7 +95,8 @@ public final class EffectHarness {
         var used = new Applier.Parts(stores, marks, digests, writer, meters);
         applier = new Applier<>(
                 config.withSnapshots(SnapshotPolicy.ON_REQUEST), machine, recovery, raft.membershipAt(0), inbox, used);
-        Connections connections = new Connections(config.group(), raft, ports.transport(), inbox);
+        Connections connections =
+                new Connections(config.group(), raft, ports.transport(), inbox, (notice, outbox) -> false);
         Standing standing = new Standing(raft, null, marks, connections, applier, Runnable::run, nowNanos);
         var parts = new ReplicaChecks.Parts(
                 inbox,
