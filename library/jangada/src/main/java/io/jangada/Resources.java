@@ -7,7 +7,7 @@ import java.util.Deque;
 
 /** Resources that are closed together, in the reverse order of their opening. Thread-safe. */
 final class Resources implements Closeable {
-    private final Deque<Closeable> opened = new ArrayDeque<>();
+    private final Deque<Closeable> opened = new ArrayDeque<>(2);
 
     synchronized void add(Closeable resource) {
         opened.push(resource);

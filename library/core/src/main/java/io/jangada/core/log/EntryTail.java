@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The newest entries of the log, in memory. Followers and the state machine rarely need older ones. */
 final class EntryTail {
-    private @Nullable Entry[] ring = new Entry[64];
+    private @Nullable Entry[] ring = new Entry[4];
     private long first;
     private int count;
     private long weight;

@@ -11,7 +11,8 @@ public record MembershipAt(long index, Membership membership) {
     // The first call of a generated method takes milliseconds, which would delay each start.
     @Override
     public boolean equals(Object other) {
-        return other instanceof MembershipAt that && index == that.index && membership.equals(that.membership);
+        return this == other
+                || (other instanceof MembershipAt that && index == that.index && membership.equals(that.membership));
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.jangada.core.model;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes memberships and membership changes for log entries, snapshots and messages
@@ -23,6 +25,14 @@ public final class MembershipCodec {
     private static final int DEMOTE = 5;
     private static final int REMOVE = 6;
     private static final int DESCRIBE = 7;
+
+    /**
+     * Thousands of groups on a host have equal memberships, and read them for each message. One instance for all stays
+     * in the cache of the processor. The elements are immutable, so races are harmless.
+     */
+    private static final @Nullable Decoded[] RECENT = new Decoded[509];
+
+    private static final int MAX_SHARED_BYTES = 1_024;
 
     private MembershipCodec() {}
 
@@ -48,6 +58,29 @@ public final class MembershipCodec {
     }
 
     public static Membership decode(byte[] bytes) {
+        int slot = Math.floorMod(Arrays.hashCode(bytes), RECENT.length);
+        Decoded known = RECENT[slot];
+        if (known != null && Arrays.equals(known.bytes, bytes)) {
+            return known.membership;
+        }
+        Membership membership = read(bytes);
+        if (bytes.length <= MAX_SHARED_BYTES) {
+            RECENT[slot] = new Decoded(bytes.clone(), membership);
+        }
+        return membership;
+    }
+
+    private static final class Decoded {
+        final byte[] bytes;
+        final Membership membership;
+
+        Decoded(byte[] bytes, Membership membership) {
+            this.bytes = bytes;
+            this.membership = membership;
+        }
+    }
+
+    private static Membership read(byte[] bytes) {
         PayloadReader in = new PayloadReader(bytes, "a membership");
         int version = version(in, "membership", WITH_IDENTITY);
         List<NodeId> voters = nodes(in);

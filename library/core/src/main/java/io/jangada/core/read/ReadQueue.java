@@ -25,7 +25,7 @@ public final class ReadQueue {
 
     private record Batch(long round, long readIndex, List<Waiting> reads) {}
 
-    private final Deque<Batch> inRounds = new ArrayDeque<>();
+    private final Deque<Batch> inRounds = new ArrayDeque<>(1);
     private final int maxPending;
     private List<Waiting> arrived = new ArrayList<>();
     private int pending;

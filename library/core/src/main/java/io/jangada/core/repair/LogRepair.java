@@ -56,7 +56,8 @@ public final class LogRepair {
     private RaftConfig config;
     private final RaftLog log;
     private final LogDamage damage;
-    private final RepairResponder responder;
+    private @Nullable RepairResponder responder;
+
     private final long startNanos;
     private final Map<NodeId, Target> targets = new TreeMap<>();
     private long nextNanos;
@@ -65,13 +66,16 @@ public final class LogRepair {
         this.config = config;
         this.log = log;
         this.damage = damage;
-        this.responder = new RepairResponder(config, log, damage);
+
         this.startNanos = nowNanos;
         this.nextNanos = nowNanos;
     }
 
     /** Returns the part that supplies entries to other members. */
     public RepairResponder responder() {
+        if (responder == null) {
+            responder = new RepairResponder(config, log, damage);
+        }
         return responder;
     }
 

@@ -10,12 +10,12 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Event;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Keeps nodes with empty logs from founding a group that already exists.
@@ -56,16 +56,16 @@ final class FoundingCheck {
     private final long startNanos;
     private final SortedMap<NodeId, Answer> answers = new TreeMap<>();
     /** The time of the first connection to each peer. The wait for its answer starts again then. */
-    private final Map<NodeId, Long> connectedAtNanos = new HashMap<>();
+    private final Map<NodeId, Long> connectedAtNanos = new TreeMap<>();
 
     /**
      * The reachable members that have an identity for the group. Older versions give no other sign that it exists. The
      * identity may be uncommitted, so it must not block the others after its node has failed.
      */
-    private final Set<NodeId> identified = new HashSet<>();
+    private final Set<NodeId> identified = new TreeSet<>();
 
     /** The time of the next query to each peer. A peer without one is asked as soon as it is not absent. */
-    private final Map<NodeId, Long> queryAtNanos = new HashMap<>();
+    private final Map<NodeId, Long> queryAtNanos = new TreeMap<>();
 
     private Set<NodeId> absent = Set.of();
     private long delayedUntilNanos;
@@ -78,16 +78,15 @@ final class FoundingCheck {
     }
 
     private boolean applies() {
-        return (context.log.lastIndex() == 0 || hasOnlyInitialState())
+        return context.log.lastIndex() == context.log.snapshotIndex()
+                && (context.log.lastIndex() == 0 || hasOnlyInitialState())
                 && !context.damage.lacksAcknowledged()
                 && context.config.options().incarnation() != 0
                 && !context.membership().isNone();
     }
 
     private boolean hasOnlyInitialState() {
-        return context.log.lastIndex() == context.log.snapshotIndex()
-                && context.memberships.latest().index() == 0
-                && context.membership().isMember(context.self());
+        return context.memberships.latest().index() == 0 && context.membership().isMember(context.self());
     }
 
     /** Returns a peer whose group rejects this node, or {@link NodeId#NONE}. */
@@ -244,6 +243,8 @@ final class FoundingCheck {
                     ask(peer);
                 }
             }
+        } else if (!queryAtNanos.isEmpty() && context.log.commitIndex() > context.log.snapshotIndex()) {
+            List.of(answers, connectedAtNanos, queryAtNanos).forEach(Map::clear);
         }
     }
 

@@ -17,7 +17,7 @@ final class LogTail {
     /** The total size of all entries up to an index. */
     private record Mark(long index, long bytes) {}
 
-    private final Deque<Mark> marks = new ArrayDeque<>();
+    private final Deque<Mark> marks = new ArrayDeque<>(1);
     private long bytes;
 
     /** Counts the next entry. */

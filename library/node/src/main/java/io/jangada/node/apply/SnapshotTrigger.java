@@ -24,13 +24,12 @@ import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RequestFuture;
 import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.thread.Mailbox;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,7 @@ final class SnapshotTrigger {
     private final Runnable wake;
     private final SnapshotWorker writer;
     private final LogTail tail = new LogTail();
-    private final BlockingQueue<RequestFuture<SnapshotMeta>> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
+    private final Mailbox<RequestFuture<SnapshotMeta>> requests = new Mailbox<>();
 
     private long index;
     private long term;
@@ -97,7 +96,7 @@ final class SnapshotTrigger {
     }
 
     private void enqueue(RequestFuture<SnapshotMeta> request) {
-        if (!requests.offer(request)) {
+        if (!requests.offer(request, MAX_REQUESTS)) {
             request.fail(RequestErrors.overloaded());
         }
     }
@@ -111,9 +110,11 @@ final class SnapshotTrigger {
         return future;
     }
 
-    private List<RequestFuture<SnapshotMeta>> takeRequests() {
+    private synchronized List<RequestFuture<SnapshotMeta>> takeRequests() {
         List<RequestFuture<SnapshotMeta>> all = new ArrayList<>();
-        requests.drainTo(all);
+        for (var next = requests.poll(); next != null; next = requests.poll()) {
+            all.add(next);
+        }
         return all;
     }
 

@@ -41,11 +41,11 @@ final class WaitingRequests<R> {
     private final CommandStages stages;
 
     /** Commands whose entries are not applied, in order of index. */
-    private final Deque<Request.Propose<R>> proposals = new ArrayDeque<>();
+    private final Deque<Request.Propose<R>> proposals = new ArrayDeque<>(1);
 
     private final List<Result<R>> results = new ArrayList<>();
     private final Queue<Request.Read<?>> reads =
-            new PriorityQueue<>(Comparator.comparingLong((Request.Read<?> read) -> read.readIndex));
+            new PriorityQueue<>(1, Comparator.comparingLong((Request.Read<?> read) -> read.readIndex));
     private final AtomicInteger readCount;
     private volatile boolean deliveryDue;
     private boolean delivering;

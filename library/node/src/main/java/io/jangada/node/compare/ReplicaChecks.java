@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -56,7 +56,7 @@ public final class ReplicaChecks implements Duty {
     private final Supplier<VersionSurvey> versions;
     private final SnapshotGate gate = new SnapshotGate();
 
-    private final Queue<RequestFuture<?>> calls = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final Queue<RequestFuture<?>> calls = new ConcurrentLinkedQueue<>();
 
     public ReplicaChecks(
             Supplier<NodeConfig> config,
@@ -103,10 +103,11 @@ public final class ReplicaChecks implements Duty {
             long deadlineNanos, Consumer<Request.Read<?>> reader, BiConsumer<RequestFuture<T>, Turn> work) {
         RequestFuture<T> future = new RequestFuture<>();
         future.attach(parts.callbacks, null);
-        if (!calls.offer(future)) {
+        if (calls.size() >= MAX_WAITING) {
             future.fail(RequestErrors.overloaded());
             return future;
         }
+        calls.add(future);
         future.whenComplete((result, failure) -> calls.remove(future));
         long limitNanos =
                 parts.clock.nanoTime() + RequestArguments.nanos(config.get().requestTimeout());

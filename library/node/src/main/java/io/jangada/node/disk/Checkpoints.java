@@ -30,7 +30,7 @@ final class Checkpoints {
         this.storage = storage;
         this.clock = clock;
         this.writtenAtNanos = clock.nanoTime();
-        plan();
+        plan(DELAY_NANOS);
     }
 
     /** Records a commit index, after the batch with its entry was queued. Returns whether to wake the journal. */
@@ -52,8 +52,8 @@ final class Checkpoints {
     }
 
     /** Plans a checkpoint, or postpones the planned one. Reads the clock, because a sync may have taken long. */
-    void plan() {
-        dueNanos = clock.nanoTime() + DELAY_NANOS;
+    void plan(long delayNanos) {
+        dueNanos = clock.nanoTime() + delayNanos;
         planned = true;
     }
 
@@ -71,7 +71,7 @@ final class Checkpoints {
     /** Plans a checkpoint if the commit index has changed. Called at the end of a step without batches. */
     void planIfOutdated() {
         if (!planned && commitIndex > writtenIndex) {
-            plan();
+            plan(DELAY_NANOS);
         }
     }
 

@@ -182,7 +182,7 @@ public final class Journal extends SignalledWorker {
             if (lastWritten > 0) {
                 timer.synced();
                 inbox.persisted(lastWritten, outbox);
-                checkpoints.plan();
+                checkpoints.plan(sharedRunner == null ? Checkpoints.DELAY_NANOS : SharedJournal.COMMIT_DELAY_NANOS);
             } else {
                 checkpoints.planIfOutdated();
             }
@@ -191,6 +191,11 @@ public final class Journal extends SignalledWorker {
             fail(e);
             return Long.MAX_VALUE;
         }
+    }
+
+    /** Makes the next step write a checkpoint. */
+    void checkpointNow() {
+        checkpoints.plan(0);
     }
 
     private void fail(Throwable cause) {

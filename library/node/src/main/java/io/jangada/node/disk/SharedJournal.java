@@ -5,23 +5,23 @@ import io.jangada.node.observe.RecentDelays;
 import io.jangada.node.thread.Rounds;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link Journal}s of the groups that {@linkplain io.jangada.api.spi.Storage#sharesSync share a log}. Each
  * round lets all waiting journals write before the first one syncs, so one sync serves all of them.
+ *
+ * <p>Any sync proves the earlier records of all groups durable. So if the log becomes idle, only the group that has
+ * written last needs a checkpoint at once.
  */
 public final class SharedJournal extends Rounds {
     /** Deadlines are rounded up to a multiple of this, so that the checkpoints of many groups share a sync. */
     private static final long GRID_NANOS = Checkpoints.DELAY_NANOS / 2;
 
-    /**
-     * The longest further delay of a checkpoint while other groups write. Their syncs prove the records of all groups
-     * durable, so the checkpoint adds only the commit index.
-     */
-    private static final long BUSY_DELAY_NANOS = 400_000_000;
+    /** The delay of the other checkpoints, which add only a commit index. The next write of a busy group has that. */
+    static final long COMMIT_DELAY_NANOS = 450_000_000;
 
     private final RecentDelays syncs = new RecentDelays();
     private final Clock time;
@@ -29,8 +29,10 @@ public final class SharedJournal extends Rounds {
     private volatile LongUnaryOperator reclaim = nowNanos -> Long.MAX_VALUE;
     private volatile Executor exclusively = Runnable::run;
 
-    /** The time at which the log counts as idle, unless another batch is written. */
-    private OptionalLong idleAtNanos = OptionalLong.empty();
+    /** The group that has written last, and the time at which the log counts as idle. */
+    private @Nullable Member lastWriter;
+
+    private long idleAtNanos = Long.MAX_VALUE;
 
     public SharedJournal(Clock clock) {
         super("journal", clock);
@@ -54,7 +56,15 @@ public final class SharedJournal extends Rounds {
 
     @Override
     public long runOnce(long nowNanos) {
-        return Math.min(super.runOnce(nowNanos), reclaim.applyAsLong(nowNanos));
+        long nextNanos = super.runOnce(nowNanos);
+        Member last = lastWriter;
+        if (last != null && nowNanos >= idleAtNanos) {
+            lastWriter = null;
+            idleAtNanos = Long.MAX_VALUE;
+            ((Journal) last.worker()).checkpointNow();
+            last.run();
+        }
+        return Math.min(Math.min(nextNanos, idleAtNanos), reclaim.applyAsLong(nowNanos));
     }
 
     @Override
@@ -72,7 +82,10 @@ public final class SharedJournal extends Rounds {
         }
         boolean wrote = false;
         for (Member member : round) {
-            wrote |= ((Journal) member.worker()).writeQueued(nowNanos);
+            if (((Journal) member.worker()).writeQueued(nowNanos)) {
+                wrote = true;
+                lastWriter = member;
+            }
         }
         long startNanos = time.nanoTime();
         for (Member member : round) {
@@ -80,15 +93,9 @@ public final class SharedJournal extends Rounds {
             member.leave(nanos == Long.MAX_VALUE ? nanos : nanos + Math.floorMod(-nanos, GRID_NANOS));
         }
         if (wrote) {
-            idleAtNanos = OptionalLong.of(nowNanos + Checkpoints.DELAY_NANOS);
             long endNanos = time.nanoTime();
+            idleAtNanos = endNanos + Checkpoints.DELAY_NANOS;
             syncs.add(endNanos - startNanos, endNanos);
         }
-    }
-
-    @Override
-    protected long dueNanos(long alarmNanos) {
-        long untilIdleNanos = idleAtNanos.orElse(alarmNanos) - alarmNanos;
-        return alarmNanos + Math.max(0, Math.min(untilIdleNanos, BUSY_DELAY_NANOS));
     }
 }

@@ -24,7 +24,7 @@ final class DeferredMessages {
      */
     static final int MAX_WAITING = 1 << 16;
 
-    private final PriorityQueue<Deferred> waiting = new PriorityQueue<>();
+    private final PriorityQueue<Deferred> waiting = new PriorityQueue<>(1);
     private final Consumer<Message> send;
     private long persistedSequence;
     private long order;

@@ -60,7 +60,7 @@ public final class RequestSubmitter<R> {
     private final Clock clock;
 
     /** The answers that were not sent, in order. If there are too many, the oldest are dropped. */
-    private final Deque<Message> answers = new ArrayDeque<>();
+    private final Deque<Message> answers = new ArrayDeque<>(0);
 
     public RequestSubmitter(
             NodeConfig config,

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class OpenReads extends RequestTable<Request.Read<?>> {
     /** The open reads that are confirmed at an index that this node has not committed yet. */
     private final PriorityQueue<Request.Read<?>> confirmed =
-            new PriorityQueue<>(Comparator.comparingLong((Request.Read<?> read) -> read.readIndex));
+            new PriorityQueue<>(1, Comparator.comparingLong((Request.Read<?> read) -> read.readIndex));
 
     private final int maxOpen;
 

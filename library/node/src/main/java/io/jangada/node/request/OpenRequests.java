@@ -157,10 +157,8 @@ public final class OpenRequests<R> {
     }
 
     public long nextDeadline(long nowNanos) {
-        long next = Long.MAX_VALUE;
-        for (int i = 0; i < tables.size(); i++) {
-            next = Math.min(next, tables.get(i).nextDeadline(nowNanos));
-        }
-        return next;
+        long next = Math.min(proposals.nextDeadline(nowNanos), reads.nextDeadline(nowNanos));
+        next = Math.min(next, Math.min(changes.nextDeadline(nowNanos), transfers.nextDeadline(nowNanos)));
+        return Math.min(next, barriers.nextDeadline(nowNanos));
     }
 }

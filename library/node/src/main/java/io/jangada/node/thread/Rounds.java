@@ -112,13 +112,8 @@ public class Rounds extends SignalledWorker {
         return ready.poll();
     }
 
-    /** Returns the time at which an alarm for this time is due. */
-    protected long dueNanos(long alarmNanos) {
-        return alarmNanos;
-    }
-
     private synchronized long nextAlarmNanos() {
-        return alarmNanos == Long.MAX_VALUE ? alarmNanos : Math.max(dueNanos(alarmNanos), searchPauseEndNanos);
+        return Math.max(alarmNanos, searchPauseEndNanos);
     }
 
     private synchronized void wakeDue(long nowNanos) {
@@ -210,8 +205,7 @@ public class Rounds extends SignalledWorker {
 
         /** Queues this member if it is due. Returns whether it still has a deadline. */
         private boolean waitsAt(long nowNanos) {
-            listed =
-                    deadlineNanos != Long.MAX_VALUE && (deadlineNanos > nowNanos || dueNanos(deadlineNanos) > nowNanos);
+            listed = deadlineNanos != Long.MAX_VALUE && deadlineNanos > nowNanos;
             if (listed) {
                 alarmNanos = Math.min(alarmNanos, deadlineNanos);
             } else if (deadlineNanos != Long.MAX_VALUE) {

@@ -63,17 +63,28 @@ class SharedJournalTest implements Clock {
     }
 
     @Test
-    void checkpointsThatAreDueAtSimilarTimesShareAStep() {
-        long deadlineNanos = 0;
-        for (String name : List.of("a", "b")) {
+    void oneCheckpointProvesAnIdleLogDurableAndTheOthersShareALaterStep() {
+        for (String name : List.of("a", "b", "c")) {
             nowNanos += 5 * MILLIS;
             started(name).submit(batch(), outbox);
-            deadlineNanos = shared.runOnce(nowNanos);
+            shared.runOnce(nowNanos);
         }
         calls.clear();
-        nowNanos = deadlineNanos;
-        assertThat(shared.runOnce(nowNanos)).isEqualTo(Long.MAX_VALUE);
+
+        runUntil(65);
+        assertThat(calls).containsExactly("checkpoint c", "sync c");
+        calls.clear();
+        runUntil(475);
         assertThat(calls).containsExactly("checkpoint a", "checkpoint b", "sync a", "sync b");
+        assertThat(shared.runOnce(nowNanos)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    private void runUntil(long millis) {
+        while (nowNanos < millis * MILLIS) {
+            nowNanos += MILLIS;
+            shared.runOnce(nowNanos);
+        }
+        shared.runOnce(nowNanos);
     }
 
     @Test
