@@ -8,6 +8,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Starts the stored groups of a host. A group that cannot start does not keep the others from starting. */
@@ -16,21 +21,66 @@ final class GroupRestart {
 
     private GroupRestart() {}
 
-    static <R> Map<GroupId, RaftNode<R>> startAll(List<GroupId> groups, Function<GroupId, Jangada<R>> builders)
+    /**
+     * Starts groups on all cores, and waits for them. The functions of a user need not be thread-safe, so this thread
+     * creates the builders and opens custom stores. A simulator needs one thread for everything.
+     */
+    static <R> void startEach(
+            List<GroupId> groups,
+            Function<GroupId, Jangada<R>> builders,
+            HostEnvironment environment,
+            BiConsumer<GroupId, RaftNode<R>> onStart,
+            BiConsumer<GroupId, Throwable> onFailure) {
+        ExecutorService threads = Executors.newFixedThreadPool(
+                Runtime.getRuntime().availableProcessors(), task -> new Thread(task, "jangada-restart"));
+        Map<GroupId, CompletableFuture<RaftNode<R>>> starts = new LinkedHashMap<>();
+        try {
+            for (GroupId group : groups) {
+                CompletableFuture<RaftNode<R>> start = new CompletableFuture<>();
+                starts.put(group, start);
+                try {
+                    Jangada<R> builder = builders.apply(group);
+                    Executor executor = environment instanceof SystemEnvironment && !builder.hasCustomStore()
+                            ? threads
+                            : Runnable::run;
+                    executor.execute(() -> run(builder, start));
+                } catch (Throwable e) {
+                    start.completeExceptionally(e);
+                }
+            }
+        } finally {
+            threads.shutdown();
+        }
+        starts.forEach((group, start) -> {
+            Throwable failure = start.handle((node, cause) -> cause).join();
+            if (failure == null) {
+                onStart.accept(group, start.join());
+            } else {
+                onFailure.accept(group, failure);
+            }
+        });
+    }
+
+    private static <R> void run(Jangada<R> builder, CompletableFuture<RaftNode<R>> start) {
+        try {
+            start.complete(builder.start());
+        } catch (Throwable e) {
+            start.completeExceptionally(e);
+        }
+    }
+
+    static <R> Map<GroupId, RaftNode<R>> startAll(
+            List<GroupId> groups, Function<GroupId, Jangada<R>> builders, HostEnvironment environment)
             throws IOException {
         Map<GroupId, RaftNode<R>> started = new LinkedHashMap<>();
         List<GroupId> failed = new ArrayList<>();
         List<Throwable> causes = new ArrayList<>();
-        for (GroupId group : groups) {
-            try {
-                started.put(group, builders.apply(group).start());
-            } catch (Throwable e) {
-                if (failed.size() < MAX_REPORTED) {
-                    failed.add(group);
-                    causes.add(e);
-                }
+        startEach(groups, builders, environment, started::put, (group, cause) -> {
+            if (failed.size() < MAX_REPORTED) {
+                failed.add(group);
+                causes.add(cause);
             }
-        }
+        });
         if (failed.isEmpty()) {
             return Collections.unmodifiableMap(started);
         }

@@ -104,7 +104,11 @@ public final class RaftHost implements AutoCloseable {
         if (machines == null) {
             throw cannotStart(group, "the host has no factory for state machines. Set HostBuilder.stateMachines");
         }
-        Jangada<?> builder = builderOf(group, machines).closeStateMachine(true);
+        return withFactory(group, machines);
+    }
+
+    private <R> Jangada<R> withFactory(GroupId group, StateMachineFactory<R> machines) {
+        Jangada<R> builder = builderOf(group, machines).closeStateMachine(true);
         factorySettings.accept(group, builder);
         return builder;
     }
@@ -187,14 +191,21 @@ public final class RaftHost implements AutoCloseable {
     /** Starts the stored groups with the factory. One damaged group must not keep the others down. */
     void startStoredGroups() {
         parts.catalog().unused().forEach(this::tryDeleteUnused);
-        for (GroupId group : factory == null ? List.<GroupId>of() : groups()) {
-            try {
-                RaftNode<?> unused = group(group).start();
-            } catch (Throwable e) {
-                LOG.error(
-                        "group {}: cannot start. Remove the cause and restart the host, or move the replica", group, e);
-            }
+        if (factory != null) {
+            startStored(factory);
         }
+    }
+
+    private <R> void startStored(StateMachineFactory<R> machines) {
+        GroupRestart.startEach(
+                groups(),
+                group -> withFactory(group, machines),
+                parts.environment(),
+                (group, node) -> {},
+                (group, e) -> LOG.error(
+                        "group {}: cannot start. Remove the cause and restart the host, or move the replica",
+                        group,
+                        e));
     }
 
     /** A new replica must not found the group: the earlier one may have taken part in a founding that succeeded. */
@@ -239,7 +250,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Starts each of the {@link #groups} that does not run, with the members in its data. Call it after a restart.
+     * Starts each of the {@link #groups} that does not run, with the members in its data. Call it after a restart. It
+     * uses all cores, but calls both functions on the calling thread.
      *
      * @param stateMachines creates the state machine of a group
      * @param settings changes the builder of a group. It must not start the node
@@ -253,12 +265,15 @@ public final class RaftHost implements AutoCloseable {
         requireNonNull(settings, "settings");
         List<GroupId> stopped =
                 groups().stream().filter(group -> node(group).isEmpty()).toList();
-        return GroupRestart.startAll(stopped, group -> {
-            Jangada<R> builder =
-                    group(group, requireNonNull(stateMachines.apply(group), "stateMachines returned null"));
-            settings.accept(group, builder);
-            return builder;
-        });
+        return GroupRestart.startAll(
+                stopped,
+                group -> {
+                    Jangada<R> builder =
+                            group(group, requireNonNull(stateMachines.apply(group), "stateMachines returned null"));
+                    settings.accept(group, builder);
+                    return builder;
+                },
+                parts.environment());
     }
 
     /**

@@ -51,7 +51,7 @@ final class RequestCounts {
                 "Counters",
                 "The work of all three members for one request. Only the stepped rows repeat exactly; they have no"
                         + " sockets, and no compiler that removes allocations.",
-                List.of("request", "allocated B", "messages", "system calls", "bytecodes"),
+                List.of("request", "allocated B", "messages", "system calls", "bytecodes", "heap B"),
                 counts.rows);
     }
 
@@ -68,20 +68,26 @@ final class RequestCounts {
     private void stepped(int groups, int requests) throws IOException, InterruptedException {
         try (Cluster cluster = startStepped(groups, folder)) {
             MeasuredProcess hosts = cluster.leader();
-            if (groups > 1) {
-                double bytes = Double.parseDouble(hosts.ask("allocated")) / groups;
-                rows.add(Arrays.asList("new group, " + Table.text(groups) + " stepped", bytes, null, null, null));
-            }
-            count(
-                    Table.text(groups) + " stepped",
+            double allocated = Double.parseDouble(hosts.ask("allocated")) / groups;
+            String name = Table.text(groups) + " stepped";
+            Counters counters = count(
+                    name,
                     cluster,
                     true,
                     () -> Load.Result.of(hosts.ask("commands " + requests)),
                     () -> Load.Result.of(hosts.ask("reads " + requests)));
+            if (groups > 1) {
+                GroupCounts many = GroupCounts.of(hosts, counters, groups);
+                rows.add(Arrays.asList("command of 300 ms, " + name, null, null, null, many.slowBytecodes(), null));
+                rows.add(Arrays.asList(
+                        "command to an idle group, " + name, null, null, null, many.singleBytecodes(), null));
+                rows.add(Arrays.asList("new group, " + name, allocated, many.messages(), null, null, null));
+                rows.add(Arrays.asList("idle replica, " + name, null, null, null, null, many.heapBytes()));
+            }
         }
     }
 
-    private void count(
+    private Counters count(
             String name, Cluster cluster, boolean stepped, Processes.Execution commands, Processes.Execution reads)
             throws IOException, InterruptedException {
         Counters counters = new Counters(cluster.processes(), folder);
@@ -94,12 +100,13 @@ final class RequestCounts {
                     counters.allocatedBytes(load),
                     stepped ? Double.valueOf(cluster.leader().ask("messages")) : null,
                     stepped ? null : counters.systemCalls(load),
+                    null,
                     null));
         }
         for (Processes.Execution load : loads) {
             List<@Nullable Object> row = rows.get(next++);
             Map<String, Double> methods = counters.bytecodes(load);
-            row.set(4, methods.values().stream().reduce(0.0, Double::sum));
+            row.set(4, GroupCounts.sum(methods));
             if (System.getProperty(METHODS) != null) {
                 Files.write(
                         Path.of(System.getProperty(METHODS), row.get(0) + ".txt"),
@@ -110,5 +117,6 @@ final class RequestCounts {
                                 .toList());
             }
         }
+        return counters;
     }
 }

@@ -25,6 +25,7 @@ import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -38,10 +39,23 @@ import java.util.function.Supplier;
  * Three hosts on one thread, with real logs, a virtual clock and no sockets. They take turns in a fixed order, so the
  * same load always causes the same work.
  *
- * <p>The requests {@code commands} and {@code reads} keep one request in flight for each group, until the given number
- * has completed. {@code messages} returns the messages for each request of the latest load.
+ * <p>Each load gets a number of requests:
+ *
+ * <ul>
+ *   <li>{@code commands} and {@code reads} keep one request in flight for each group.
+ *   <li>{@code slow} is {@code commands} on overloaded hosts, where a command takes 300 ms.
+ *   <li>{@code single} sends a command to another idle group every 20 ms. {@code rest} takes as long without commands.
+ *   <li>{@code groups} creates further groups.
+ * </ul>
+ *
+ * {@code messages} returns the messages for each request of the latest load.
  */
 final class SteppedHosts implements BenchedNode {
+    /** A command takes five turns. */
+    private static final long SLOW_TURN_NANOS = 60_000_000;
+
+    private static final List<Integer> PORTS = List.of(1, 2, 3);
+
     private final List<Host> hosts = new ArrayList<>();
     private final List<RaftHost> started = new ArrayList<>();
     private final List<RaftNode<Boolean>> nodes = new ArrayList<>();
@@ -58,30 +72,46 @@ final class SteppedHosts implements BenchedNode {
     private long requests;
     private long begun;
     private long completed;
+    private int created;
 
     private SteppedHosts(Path folder) throws IOException {
-        List<Integer> ports = List.of(1, 2, 3);
-        for (int self : ports) {
+        for (int self : PORTS) {
             Host parts = new Host(folder.resolve("log-" + self));
             hosts.add(parts);
             RaftHost host = RaftHost.builder()
-                    .self(NodeId.of(self), JangadaNode.address(ports, self))
+                    .self(NodeId.of(self), JangadaNode.address(PORTS, self))
                     .environment(parts)
                     .transport(unused -> parts)
                     .spreadLeaders(false)
                     .start();
             started.add(host);
-            for (int group = 1; group <= groups; group++) {
-                var builder = host.group(new GroupId(group), new CountingMachine(new CommandCount()));
-                nodes.add(JangadaNode.withPeers(builder, self, ports)
-                        .snapshots(SnapshotPolicy.ON_REQUEST)
-                        .start());
+        }
+        create(groups);
+    }
+
+    private void create(int count) {
+        for (int self : PORTS) {
+            for (int group = created + 1; group <= created + count; group++) {
+                var builder = started.get(self - 1).group(new GroupId(group), new CountingMachine(new CommandCount()));
+                try {
+                    nodes.add(JangadaNode.withPeers(builder, self, PORTS)
+                            .snapshots(SnapshotPolicy.ON_REQUEST)
+                            .start());
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
             }
         }
-        while (nowNanos < TimeUnit.SECONDS.toNanos(10)) {
-            turn(TimeUnit.MILLISECONDS.toNanos(10));
-        }
+        created += count;
+        pass(10_000, 10);
         nodes.removeIf(node -> !node.status().raft().leads());
+        completed += nodes.size() == created ? count : 0;
+    }
+
+    private void pass(int millis, int turnMillis) {
+        for (int passed = 0; passed < millis; passed += turnMillis) {
+            turn(TimeUnit.MILLISECONDS.toNanos(turnMillis));
+        }
     }
 
     public static void main(String[] args) throws Exception {
@@ -104,15 +134,31 @@ final class SteppedHosts implements BenchedNode {
         messages = 0;
         begun = 0;
         completed = 0;
-        long endNanos = nowNanos + 100 * turnNanos * (requests / groups + 1);
-        nodes.forEach(node -> repeat(request.equals("reads") ? node::readBarrier : () -> node.propose(command)));
-        while (completed < requests) {
-            if (nowNanos > endNanos) {
-                throw new IllegalStateException("only " + completed + " of " + requests + " requests have succeeded");
-            }
-            turn(turnNanos);
+        switch (request) {
+            case "groups" -> create((int) requests);
+            case "single", "rest" -> runSingle(request.equals("single"));
+            default -> runBusy(request.equals("reads"), request.equals("slow") ? SLOW_TURN_NANOS : turnNanos);
+        }
+        if (completed < requests) {
+            throw new IllegalStateException("only " + completed + " of " + requests + " requests have succeeded");
         }
         return new Load.Result(0, 0, 0, 0, 0, completed).toString();
+    }
+
+    private void runBusy(boolean reads, long nanos) {
+        nodes.forEach(node -> repeat(reads ? node::readBarrier : () -> node.propose(command)));
+        for (long left = 100 * (requests / groups + 1); left > 0 && completed < requests; left--) {
+            turn(nanos);
+        }
+    }
+
+    private void runSingle(boolean sends) {
+        for (int i = 0; i < requests; i++) {
+            var unused = (sends ? nodes.get(i % groups).propose(command) : CompletableFuture.completedFuture(true))
+                    .thenRun(() -> completed++);
+            pass(20, 5);
+        }
+        pass(3_000, 5);
     }
 
     private void repeat(Supplier<CompletableFuture<?>> request) {
@@ -131,12 +177,12 @@ final class SteppedHosts implements BenchedNode {
 
     @Override
     public boolean leads() {
-        return nodes.size() == groups;
+        return nodes.size() == created;
     }
 
     @Override
     public CompletableFuture<?> propose(byte[] bytes) {
-        throw new IllegalStateException("stepped hosts run only the loads 'commands' and 'reads'");
+        throw new IllegalStateException("stepped hosts run only their own loads");
     }
 
     @Override
@@ -152,7 +198,7 @@ final class SteppedHosts implements BenchedNode {
     @ReadsExtensions
     private final class Host implements HostEnvironment, Transport {
         final Rounds rounds = new Rounds("host", clock);
-        final MessageReceiver[] receivers = new MessageReceiver[groups + 1];
+        final MessageReceiver[] receivers = new MessageReceiver[RaftHost.MAX_GROUPS + 1];
         private final Path log;
 
         Host(Path log) {

@@ -1,5 +1,6 @@
 package io.jangada.bench.group;
 
+import static io.jangada.bench.group.GroupCounts.sum;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.jangada.bench.measure.Counters;
@@ -7,7 +8,6 @@ import io.jangada.bench.measure.Load;
 import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.measure.Processes;
 import java.nio.file.Path;
-import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,18 @@ final class RequestCountsTest {
         }
     }
 
-    private static double sum(Map<String, Double> methods) {
-        return methods.values().stream().reduce(0.0, Double::sum);
+    /** A table of the shared log has at least 64 rows, so fewer groups would hide their cost. */
+    @Test
+    void manyGroupsKeepTheirCosts(@TempDir Path folder) throws Exception {
+        try (Cluster cluster = RequestCounts.startStepped(100, folder)) {
+            GroupCounts counts = GroupCounts.of(cluster.leader(), new Counters(cluster.processes(), folder), 100);
+
+            SoftAssertions each = new SoftAssertions();
+            each.assertThat(counts.slowBytecodes()).isCloseTo(1, withinPercentage(3));
+            each.assertThat(counts.singleBytecodes()).isCloseTo(1, withinPercentage(3));
+            each.assertThat(counts.heapBytes()).isCloseTo(1, withinPercentage(5));
+            each.assertThat(counts.messages()).isCloseTo(1, withinPercentage(3));
+            each.assertAll();
+        }
     }
 }

@@ -162,12 +162,13 @@ public final class Roles {
             return Long.MAX_VALUE;
         }
         long hangsAtNanos = context.disk.hangsAtNanos();
-        return nowNanos < hangsAtNanos
-                        && !removal.hasReports()
-                        && damage().isNone()
-                        && transitions.role().needsNoTicks(inContact, nowNanos)
-                ? Math.min(hangsAtNanos, transitions.role().overdueAtNanos(inContact))
-                : deadlineNanos();
+        ActiveRole role = transitions.role();
+        boolean steady = nowNanos < hangsAtNanos
+                && !removal.hasReports()
+                && damage().isNone()
+                && role.needsNoTicks(inContact, nowNanos);
+        // Contact postpones the election timeout of a follower without end, so it cannot replace the other deadline.
+        return Math.min(steady ? hangsAtNanos : deadlineNanos(), role.overdueAtNanos(inContact));
     }
 
     public void setAbsent(Set<NodeId> nodes) {

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * written last needs a checkpoint at once.
  */
 public final class SharedJournal extends Rounds {
-    /** Deadlines are rounded up to a multiple of this, so that the checkpoints of many groups share a sync. */
-    private static final long GRID_NANOS = Checkpoints.DELAY_NANOS / 2;
+    /** Later deadlines are rounded up to a multiple of this, so that the checkpoints of many groups share a sync. */
+    private static final long GRID_NANOS = 200_000_000;
 
     /** The delay of the other checkpoints, which add only a commit index. The next write of a busy group has that. */
-    static final long COMMIT_DELAY_NANOS = 450_000_000;
+    static final long COMMIT_DELAY_NANOS = 400_000_000;
 
     private final RecentDelays syncs = new RecentDelays();
     private final Clock time;
@@ -90,7 +90,8 @@ public final class SharedJournal extends Rounds {
         long startNanos = time.nanoTime();
         for (Member member : round) {
             long nanos = ((Journal) member.worker()).syncWritten(nowNanos, outbox);
-            member.leave(nanos == Long.MAX_VALUE ? nanos : nanos + Math.floorMod(-nanos, GRID_NANOS));
+            long gridNanos = nanos < nowNanos + GRID_NANOS ? Checkpoints.DELAY_NANOS / 2 : GRID_NANOS;
+            member.leave(nanos == Long.MAX_VALUE ? nanos : nanos + Math.floorMod(-nanos, gridNanos));
         }
         if (wrote) {
             long endNanos = time.nanoTime();

@@ -74,7 +74,7 @@ class SharedJournalTest implements Clock {
         runUntil(65);
         assertThat(calls).containsExactly("checkpoint c", "sync c");
         calls.clear();
-        runUntil(475);
+        runUntil(600);
         assertThat(calls).containsExactly("checkpoint a", "checkpoint b", "sync a", "sync b");
         assertThat(shared.runOnce(nowNanos)).isEqualTo(Long.MAX_VALUE);
     }
@@ -98,7 +98,7 @@ class SharedJournalTest implements Clock {
             nowNanos += 10 * MILLIS;
         }
 
-        assertThat(nowNanos).isBetween(400 * MILLIS, 500 * MILLIS);
+        assertThat(nowNanos).isBetween(400 * MILLIS, 610 * MILLIS);
     }
 
     /** Otherwise each call could wait for the syncs of groups that are being created. */

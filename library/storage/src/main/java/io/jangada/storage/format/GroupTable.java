@@ -26,7 +26,11 @@ public record GroupTable(long from, long lastReplica, List<TableRow> rows) {
 
     public Encoded encoded() {
         return new Encoded(
-                from, lastReplica, rows.stream().map(TableRow::encode).toArray(byte[][]::new));
+                from,
+                lastReplica,
+                rows.stream()
+                        .map(row -> row.encode(new byte[TableRow.MAX_BYTES]))
+                        .toArray(byte[][]::new));
     }
 
     /** A table for writing. Successive tables share the bytes of each row that has not changed. */

@@ -29,7 +29,7 @@ public record TableRow(
     public static final int REMOVED = 2;
 
     /** The maximum length of a row: 23 numbers of up to 10 bytes. */
-    static final int MAX_BYTES = 230;
+    public static final int MAX_BYTES = 230;
 
     private static final int KNOWN_FLAGS =
             UNFINISHED | REMOVED | RecordHeader.SALVAGE | RecordHeader.UNSYNCED_TRUNCATION | RecordHeader.PROMISED;
@@ -44,8 +44,8 @@ public record TableRow(
         return new RecordHeader(0, 0, last.sequence(), last.synced(), 0, 0, 0, markFlags, summary);
     }
 
-    public byte[] encode() {
-        byte[] target = new byte[MAX_BYTES];
+    /** @param target a buffer for {@link #MAX_BYTES}, which the result does not use */
+    public byte[] encode(byte[] target) {
         int at = put(target, 0, flags | (promised.isNothing() ? 0 : RecordHeader.PROMISED));
         at = put(target, at, last.replica());
         at = put(target, at, last.sequence());
@@ -67,6 +67,23 @@ public record TableRow(
         return Arrays.copyOf(
                 target,
                 promised.isNothing() ? at : put(target, put(target, at, promised.certain()), promised.possible()));
+    }
+
+    /**
+     * Changes an encoded row to the state after a sync, in which no record is unsynced.
+     *
+     * @return false if that changes more than one byte, so that the row must be encoded again
+     */
+    public static boolean setSynced(byte[] row) {
+        // The flags have one byte unless they include UNSYNCED_TRUNCATION or SALVAGE. The replica and the sequence
+        // follow.
+        int at = 1;
+        for (int numbers = 0; numbers < 2; at++) {
+            numbers += row[at] >= 0 ? 1 : 0;
+        }
+        boolean fits = row[0] >= 0 && row[at] >= 0;
+        row[at] = fits ? 0 : row[at];
+        return fits;
     }
 
     private static int put(byte[] target, int at, LogPosition position) {

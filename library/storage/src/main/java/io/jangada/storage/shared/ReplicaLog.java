@@ -42,7 +42,7 @@ public final class ReplicaLog {
     long createdWithSync;
 
     /** The row in the next table; null if it must be encoded again. */
-    byte @Nullable [] encoded;
+    private byte @Nullable [] encoded;
 
     private volatile boolean damaged;
 
@@ -135,10 +135,10 @@ public final class ReplicaLog {
         return new GroupPrefix(number, head.sequence(), head.synced());
     }
 
-    /** Returns the encoded row. A changed replica keeps none, because its sync changes the row again. */
-    byte[] row() {
+    /** Returns the encoded row. Between two syncs, only a changed replica can have another one. */
+    byte[] row(byte[] buffer) {
         byte[] known = encoded;
-        if (known == null) {
+        if (known == null || changed) {
             known = new TableRow(
                             prefix(),
                             group,
@@ -147,10 +147,21 @@ public final class ReplicaLog {
                             head.promised(),
                             head.committed(),
                             flags | head.stateFlags())
-                    .encode();
-            encoded = changed ? null : known;
+                    .encode(buffer);
+            encoded = known;
         }
         return known;
+    }
+
+    /** Records that the table with this sequence number has ended a write with a change of this replica. */
+    void setSynced(long tableSequence) {
+        head.setSynced();
+        changed = false;
+        changedWith = tableSequence;
+        // A complete table has no row of a removed replica.
+        if (isRemoved() || (encoded != null && !TableRow.setSynced(encoded))) {
+            encoded = null;
+        }
     }
 
     /**

@@ -347,11 +347,7 @@ public final class SharedWriter implements Closeable {
         writtenBytes.addAndGet(segments.end() - segments.durable());
         segments.sync(null);
         syncs.incrementAndGet();
-        for (ReplicaLog replica : changed) {
-            replica.head().setSynced();
-            replica.changed = false;
-            replica.changedWith = sequence;
-        }
+        changed.forEach(replica -> replica.setSynced(sequence));
         changed.clear();
         tableWritten(table, sequence, segments.end() - position);
     }

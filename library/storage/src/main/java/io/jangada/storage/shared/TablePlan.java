@@ -1,6 +1,7 @@
 package io.jangada.storage.shared;
 
 import io.jangada.storage.format.GroupTable;
+import io.jangada.storage.format.TableRow;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -21,6 +22,7 @@ final class TablePlan {
     /** The replicas that have changed since the record {@link #recentFrom}, the latest last. Includes removed ones. */
     private final Set<ReplicaLog> recent = new LinkedHashSet<>();
 
+    private final byte[] buffer = new byte[TableRow.MAX_BYTES];
     private long recentFrom;
     private long lastReplica;
     private long bytesUntilComplete;
@@ -45,7 +47,7 @@ final class TablePlan {
 
     /** Records the first change of a replica in the current write. */
     void changed(ReplicaLog replica) {
-        replica.encoded = null;
+
         recent.remove(replica);
         recent.add(replica);
     }
@@ -83,7 +85,7 @@ final class TablePlan {
         byte[][] rows = new byte[replicas.size()][];
         int next = 0;
         for (ReplicaLog replica : replicas) {
-            rows[next++] = replica.row();
+            rows[next++] = replica.row(buffer);
         }
         return new GroupTable.Encoded(from, lastReplica, rows);
     }

@@ -4,7 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.Promised;
+import io.jangada.storage.format.GroupPrefix;
 import io.jangada.storage.format.GroupTable;
+import io.jangada.storage.format.LogSummary;
 import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.format.TableRow;
 import java.nio.ByteBuffer;
@@ -45,5 +49,33 @@ class TablePlanTest {
             partial += table.isComplete() ? 0 : 1;
         }
         assertThat(partial).isGreaterThan(400);
+    }
+
+    @Test
+    void aSyncedRowIsEqualToOneThatIsEncodedAgain() {
+        Random random = new Random(1);
+        int patched = 0;
+        for (int i = 0; i < 2_000; i++) {
+            long replica = random.nextLong() >>> (1 + random.nextInt(63));
+            long synced = random.nextLong() >>> (2 + random.nextInt(62));
+            long sequence = synced + random.nextInt(200);
+            int flags = List.of(0, TableRow.UNFINISHED, RecordHeader.SALVAGE, RecordHeader.UNSYNCED_TRUNCATION)
+                    .get(random.nextInt(4));
+            byte[] row = encode(new GroupPrefix(replica, sequence, synced), flags);
+
+            if (TableRow.setSynced(row)) {
+                patched++;
+                assertThat(row)
+                        .isEqualTo(encode(
+                                new GroupPrefix(replica, sequence, sequence),
+                                flags & ~RecordHeader.UNSYNCED_TRUNCATION));
+            }
+        }
+        assertThat(patched).isGreaterThan(500);
+    }
+
+    private static byte[] encode(GroupPrefix last, int flags) {
+        return new TableRow(last, GroupId.FIRST, 7, LogSummary.EMPTY, Promised.NOTHING, new LogPosition(0, 0), flags)
+                .encode(new byte[TableRow.MAX_BYTES]);
     }
 }
