@@ -76,6 +76,7 @@ class GroupNamesTest {
             "PeerLink",
             "Peers",
             "PeriodicWorker",
+            "CommitNotices",
             "RemoteServer",
             "ServerContext",
             "ServerLink",

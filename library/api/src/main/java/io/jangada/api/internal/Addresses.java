@@ -15,10 +15,13 @@ import java.util.regex.Pattern;
  * looked up. Do not replace a spelling in stored or sent data: older releases compare the texts.
  */
 public final class Addresses {
-    public static final Comparator<String> ORDER = Comparator.comparing(Addresses::key);
+    public static final Comparator<String> ORDER =
+            (one, other) -> one.equals(other) ? 0 : key(one).compareTo(key(other));
 
     private static final Pattern IPV4 = Pattern.compile("([0-9]+\\.){3}[0-9]+:[0-9]+");
     private static final Pattern IPV6 = Pattern.compile("\\[([\\p{XDigit}.]*:[\\p{XDigit}.:]*)(%.*)?](:[0-9]+)");
+
+    private static final Pattern LEADING_ZERO = Pattern.compile("\\b0+\\B");
 
     private Addresses() {}
 
@@ -40,9 +43,12 @@ public final class Addresses {
 
     /** Returns a text that is equal for equal addresses. */
     public static String key(String address) {
+
         Matcher parts = IPV6.matcher(address);
         if (!parts.matches()) {
-            return IPV4.matcher(address).matches() ? address.replaceAll("\\b0+\\B", "") : address;
+            return IPV4.matcher(address).matches()
+                    ? LEADING_ZERO.matcher(address).replaceAll("")
+                    : address;
         }
         try {
             // The brackets prevent a lookup.

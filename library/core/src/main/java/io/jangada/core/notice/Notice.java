@@ -1,12 +1,9 @@
 package io.jangada.core.notice;
 
-import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -146,29 +143,31 @@ public sealed interface Notice {
      *
      * @param base the oldest version of the sender's table to which these rows can be applied
      */
-    record Rows(long base, long version, long acknowledged, Map<Long, GroupRow> rows) implements Notice {
-        /** Stands for a row that has left the table. */
-        public static final GroupRow REMOVED = new GroupRow(0, false, -1, NodeId.NONE);
-
+    record Rows(long base, long version, long acknowledged, List<Row> rows) implements Notice {
         private static final int ROW_BYTES = 33;
+
+        /** A {@code GroupRow} with the id of its group. The term is −1 if the row has left the table. */
+        public record Row(long group, long identity, boolean committed, long term, NodeId leader) {}
 
         @Override
         public byte[] bytes() {
             NoticeBytes out = NoticeBytes.withRoom(rows.size() * ROW_BYTES, base, version, acknowledged, rows.size());
-            rows.forEach((group, row) -> out.put(group)
-                    .put(row.identity())
-                    .put(row.committed())
-                    .put(row.term())
-                    .put(row.leader().value()));
+            rows.forEach(row -> out.put(row.group)
+                    .put(row.identity)
+                    .put(row.committed)
+                    .put(row.term)
+                    .put(row.leader.value()));
             return out.array();
         }
 
         private static Rows read(NoticeBytes in) {
-            Rows read = new Rows(in.number(), in.number(), in.number(), new HashMap<>());
-            for (int left = in.count(in.remaining() / ROW_BYTES); left > 0; left--) {
-                read.rows.put(in.number(), new GroupRow(in.number(), in.flag(), in.number(), new NodeId(in.number())));
-            }
-            return read;
+            long base = in.number();
+            long version = in.number();
+            long acknowledged = in.number();
+            Row[] rows = new Row[in.count(in.remaining() / ROW_BYTES)];
+            Arrays.setAll(
+                    rows, i -> new Row(in.number(), in.number(), in.flag(), in.number(), new NodeId(in.number())));
+            return new Rows(base, version, acknowledged, Arrays.asList(rows));
         }
     }
 

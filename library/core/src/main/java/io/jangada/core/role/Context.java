@@ -29,6 +29,7 @@ import io.jangada.core.snapshot.LogCompaction;
 import io.jangada.core.snapshot.SnapshotReceiver;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -68,8 +69,9 @@ final class Context {
 
     private Turns turns = new Turns(Membership.NONE, draining, 0);
 
-    private Membership othersOf = Membership.NONE;
-    private List<NodeId> others = List.of();
+    private record Others(Membership membership, List<NodeId> nodes) {}
+
+    private Others others = new Others(Membership.NONE, List.of());
 
     private HardState hardState;
     private boolean stopped;
@@ -312,13 +314,13 @@ final class Context {
 
     /** Returns all other members, including learners. */
     List<NodeId> others() {
-        if (!othersOf.equals(membership())) {
-            othersOf = membership();
-            others = othersOf.members().stream()
-                    .filter(node -> !node.equals(self()))
-                    .toList();
+        Membership current = membership();
+        if (!others.membership.equals(current)) {
+            List<NodeId> nodes = new ArrayList<>(current.members());
+            nodes.remove(self());
+            others = new Others(current, List.copyOf(nodes));
         }
-        return others;
+        return others.nodes;
     }
 
     /** Returns the time after which a steady group counts a message as lost. */

@@ -18,7 +18,7 @@ public interface Duty {
     /** The duty sleeps until a notice or a change wakes it. */
     long NEVER = Long.MAX_VALUE;
 
-    /** The duty needs no timer, but runs with each tick of the core, and at that interval while the node is busy. */
+    /** The duty needs no timer, but runs with all checks of the loop, which a busy node repeats regularly. */
     long WITH_TICKS = Long.MAX_VALUE - 1;
 
     /** Does the due work. Returns the time of the next run, {@link #NEVER} or {@link #WITH_TICKS}. */

@@ -242,7 +242,8 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
                         : Notices.encode(
                                 self,
                                 host,
-                                new Notice.Rows(base, heartbeat.version(), heartbeat.acknowledged(), rows)));
+                                new Notice.Rows(
+                                        base, heartbeat.version(), heartbeat.acknowledged(), RowTable.toNotice(rows))));
     }
 
     /**
@@ -266,7 +267,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
                 part.put(id, row);
                 otherLeaders -= changes == null && table.leads(row) ? 1 : 0;
             } else if (changes != null) {
-                part.put(id, Notice.Rows.REMOVED);
+                part.put(id, RowTable.REMOVED);
             }
         }
         new HostRow(reportedPolicy, reportedLagNanos, otherLeaders, true).addTo(part);

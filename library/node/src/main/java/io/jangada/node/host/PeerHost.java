@@ -132,7 +132,7 @@ final class PeerHost {
     synchronized void received(Notice.Rows changes, NodeId self, long nowNanos) {
         if (changes.base() <= version && version < changes.version()) {
             heardAtNanos = nowNanos;
-            update(changes.version(), changes.rows(), false);
+            update(changes.version(), RowTable.changesIn(changes), false);
         }
         awaitsAnswer = true;
         received(new HostHeartbeat(id, self, changes.version(), changes.acknowledged(), null), nowNanos);
@@ -177,7 +177,7 @@ final class PeerHost {
         version = newVersion;
         hostRow = HostRow.takeFrom(next);
         if (complete) {
-            table.rows().keySet().forEach(group -> next.putIfAbsent(group, Notice.Rows.REMOVED));
+            table.rows().keySet().forEach(group -> next.putIfAbsent(group, RowTable.REMOVED));
         }
         next.entrySet()
                 .removeIf(row ->

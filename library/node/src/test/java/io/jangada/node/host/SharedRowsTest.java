@@ -32,8 +32,8 @@ class SharedRowsTest {
             } else if (Notices.decode(message) instanceof Notice.Rows changes
                     && message.to().value() == 2) {
                 changedRows += changes.rows().size();
-                sentToHost2.putAll(changes.rows());
-                sentToHost2.values().removeIf(Notice.Rows.REMOVED::equals);
+                sentToHost2.putAll(RowTable.changesIn(changes));
+                sentToHost2.values().removeIf(RowTable.REMOVED::equals);
             }
             return false;
         };
