@@ -24,9 +24,9 @@ record GroupCounts(double slowBytecodes, double singleBytecodes, double heapByte
         load(hosts, "single", groups).run();
         double single = sum(counters.bytecodes(load(hosts, "single", groups)))
                 - sum(counters.bytecodes(load(hosts, "rest", groups)));
-        long heap = Long.parseLong(hosts.ask("heap"));
+        long heap = Long.parseLong(hosts.ask("objects"));
         load(hosts, "groups", groups).run();
-        double heapBytes = (Long.parseLong(hosts.ask("heap")) - heap) / (double) (Cluster.NODES * groups);
+        double heapBytes = (Long.parseLong(hosts.ask("objects")) - heap) / (double) (Cluster.NODES * groups);
         return new GroupCounts(slow, single, heapBytes, Double.parseDouble(hosts.ask("messages")));
     }
 

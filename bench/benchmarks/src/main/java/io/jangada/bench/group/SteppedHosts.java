@@ -1,5 +1,6 @@
 package io.jangada.bench.group;
 
+import java.lang.management.ManagementFactory;
 import io.jangada.HostEnvironment;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
@@ -48,7 +49,7 @@ import java.util.function.Supplier;
  *   <li>{@code groups} creates further groups.
  * </ul>
  *
- * {@code messages} returns the messages for each request of the latest load.
+ * {@code messages} returns the messages for each request of the latest load, and {@code objects} the live heap without direct buffers.
  */
 final class SteppedHosts implements BenchedNode {
     /** A command takes five turns. */
@@ -130,7 +131,11 @@ final class SteppedHosts implements BenchedNode {
         if (request.equals("messages")) {
             return Double.toString(messages / (double) requests);
         }
-        requests = Long.parseLong(argument);
+        if (request.equals("objects")) {
+ ManagementFactory.getMemoryMXBean().gc();
+ return Long.toString(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+ }
+ requests = Long.parseLong(argument);
         messages = 0;
         begun = 0;
         completed = 0;

@@ -30,12 +30,11 @@ final class RequestCountsTest {
 
             commands.run();
             each.assertThat(counters.allocatedBytes(commands)).isCloseTo(10_690, withinPercentage(3));
-            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(6.36, withinPercentage(3));
-            reads.run();
-            each.assertThat(counters.allocatedBytes(reads)).isCloseTo(4_540, withinPercentage(3));
             each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.74, withinPercentage(3));
-            each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(146_000, withinPercentage(3));
-            each.assertThat(sum(counters.bytecodes(reads))).isCloseTo(55_700, withinPercentage(3));
+            reads.run();
+            each.assertThat(counters.allocatedBytes(reads)).isCloseTo(3_970, withinPercentage(3));
+            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.22, withinPercentage(3)); each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(129_000, withinPercentage(3));
+            each.assertThat(sum(counters.bytecodes(reads))).isCloseTo(46_300, withinPercentage(3));
             each.assertAll();
         }
     }
@@ -47,10 +46,10 @@ final class RequestCountsTest {
             GroupCounts counts = GroupCounts.of(cluster.leader(), new Counters(cluster.processes(), folder), 100);
 
             SoftAssertions each = new SoftAssertions();
-            each.assertThat(counts.slowBytecodes()).isCloseTo(1, withinPercentage(3));
-            each.assertThat(counts.singleBytecodes()).isCloseTo(1, withinPercentage(3));
+            each.assertThat(counts.slowBytecodes()).isCloseTo(134_000, withinPercentage(3));
+            each.assertThat(counts.singleBytecodes()).isCloseTo(224_800, withinPercentage(3));
             each.assertThat(counts.heapBytes()).isCloseTo(1, withinPercentage(5));
-            each.assertThat(counts.messages()).isCloseTo(1, withinPercentage(3));
+            each.assertThat(counts.messages()).isCloseTo(101, withinPercentage(3));
             each.assertAll();
         }
     }

@@ -44,7 +44,7 @@ public record TableRow(
         return new RecordHeader(0, 0, last.sequence(), last.synced(), 0, 0, 0, markFlags, summary);
     }
 
-    /** @param target a buffer for {@link #MAX_BYTES}, which the result does not use */
+    /** Returns the bytes of this row. The argument is a scratch buffer of {@link #MAX_BYTES}. */
     public byte[] encode(byte[] target) {
         int at = put(target, 0, flags | (promised.isNothing() ? 0 : RecordHeader.PROMISED));
         at = put(target, at, last.replica());
