@@ -4,17 +4,15 @@ import io.jangada.api.GroupId;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A command or query of the user, with all its attempts. */
-final class Call {
+/**
+ * A command or query of the user, with all its attempts. After its creation, it belongs to the thread of the client.
+ */
+abstract class Call {
     final byte[] bytes;
     final Duration timeout;
     final long startNanos = System.nanoTime();
-
-    /** Completes on the thread of the client. */
-    final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
     private final @Nullable GroupId group;
 
@@ -24,10 +22,22 @@ final class Call {
     /** The share of this call in the memory of its client. */
     long reservedBytes;
 
+    private boolean ended;
+
     Call(@Nullable GroupId group, byte[] bytes, Duration timeout) {
         this.group = group;
         this.bytes = bytes;
         this.timeout = timeout;
+    }
+
+    /** Makes the first attempt. */
+    abstract void start();
+
+    /** Called once, with the result or with a failure. */
+    abstract void onEnd(byte @Nullable [] result, @Nullable Throwable failure);
+
+    boolean hasEnded() {
+        return ended;
     }
 
     long remainingNanos() {
@@ -37,9 +47,9 @@ final class Call {
     /** Ends this call with the reply to an executed request. */
     void executed(FrameBody reply) {
         if (reply instanceof FrameBody.Result value) {
-            result.complete(value.payload().bytes());
+            end(value.payload().bytes(), null);
         } else if (reply instanceof FrameBody.Failure failure && failure.kind() == FailureKind.NULL_RESULT) {
-            result.complete(null);
+            end(null, null);
         } else {
             String reason = reply instanceof FrameBody.Failure failure ? failure.reason() : "Unexpected reply " + reply;
             fail(new NoResultException(group, reason, null));
@@ -47,6 +57,13 @@ final class Call {
     }
 
     void fail(Throwable why) {
-        result.completeExceptionally(why);
+        end(null, why);
+    }
+
+    private void end(byte @Nullable [] result, @Nullable Throwable failure) {
+        if (!ended) {
+            ended = true;
+            onEnd(result, failure);
+        }
     }
 }

@@ -11,10 +11,11 @@ import io.netty.channel.ChannelHandlerContext;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The connection of a client to one server. It matches replies to requests, and ends each request in time. */
@@ -27,7 +28,12 @@ final class ClientConnection extends Connection {
     private @Nullable GroupId selected;
     private FrameBody.@Nullable Welcome welcome;
 
-    private record Attempt(GroupId group, Consumer<FrameBody> reply, Future<?> timer) {}
+    /** The only timer for the attempts. It is due no later than any of them, and replies do not cancel it. */
+    private @Nullable Future<?> timer;
+
+    private long timerDueNanos;
+
+    private record Attempt(GroupId group, Consumer<FrameBody> reply, long timeoutNanos, long dueNanos) {}
 
     ClientConnection(Channel channel, ClientContext client, ServerLink endpoint) {
         super(channel, client.network());
@@ -53,14 +59,41 @@ final class ClientConnection extends Connection {
             return;
         }
         long request = ++lastRequest;
-        Future<?> timer = client.after(
-                timeoutNanos, () -> abandon(request, "No reply within " + timeoutNanos / 1_000_000 + " ms"));
-        attempts.put(request, new Attempt(group, reply, timer));
+        long dueNanos = System.nanoTime() + timeoutNanos;
+        attempts.put(request, new Attempt(group, reply, timeoutNanos, dueNanos));
+        wakeAt(dueNanos);
         if (client.forHosts() && !group.equals(selected)) {
             selected = group;
             send(0, new FrameBody.Select(group));
         }
         send(request, message);
+    }
+
+    private void wakeAt(long dueNanos) {
+        if (timer == null || dueNanos - timerDueNanos < 0) {
+            cancelTimer();
+            timerDueNanos = dueNanos;
+            timer = client.after(dueNanos - System.nanoTime(), this::abandonOverdue);
+        }
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+    }
+
+    private void abandonOverdue() {
+        timer = null;
+        long now = System.nanoTime();
+        abandonIf(
+                attempt -> attempt.dueNanos() - now <= 0,
+                attempt -> "No reply within " + attempt.timeoutNanos() / 1_000_000 + " ms");
+        attempts.values().stream()
+                .mapToLong(attempt -> attempt.dueNanos() - now)
+                .min()
+                .ifPresent(leftNanos -> wakeAt(now + leftNanos));
     }
 
     /** Asks a host for the views of a group. The server of one group sends them without being asked. */
@@ -72,21 +105,20 @@ final class ClientConnection extends Connection {
 
     /** Ends the open requests of a group with an unknown outcome. Their replies are ignored. */
     void abandonAll(GroupId group, String reason) {
-        attempts.entrySet().stream()
-                .filter(attempt -> attempt.getValue().group().equals(group))
-                .map(Map.Entry::getKey)
-                .toList()
-                .forEach(request -> abandon(request, reason));
+        abandonIf(attempt -> attempt.group().equals(group), attempt -> reason);
     }
 
-    private void abandon(long request, String reason) {
-        complete(request, new FrameBody.Failure(FailureKind.UNKNOWN, reason));
+    private void abandonIf(Predicate<Attempt> condition, Function<Attempt, String> reason) {
+        attempts.entrySet().stream()
+                .filter(each -> condition.test(each.getValue()))
+                .map(each -> Map.entry(each.getKey(), reason.apply(each.getValue())))
+                .toList()
+                .forEach(each -> complete(each.getKey(), new FrameBody.Failure(FailureKind.UNKNOWN, each.getValue())));
     }
 
     private void complete(long request, FrameBody reply) {
         Attempt attempt = attempts.remove(request);
         if (attempt != null) {
-            attempt.timer().cancel(false);
             attempt.reply().accept(reply);
         }
     }
@@ -151,6 +183,7 @@ final class ClientConnection extends Connection {
                         + " maxConnections of the server";
         String reason = problem == null ? closed : problem;
         endpoint.disconnected(reason);
-        List.copyOf(attempts.keySet()).forEach(request -> abandon(request, "No reply, because " + reason));
+        abandonIf(attempt -> true, attempt -> "No reply, because " + reason);
+        cancelTimer();
     }
 }

@@ -4,48 +4,48 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.internal.SessionFormat;
 import io.jangada.core.RaftStatus;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionCommand;
-import io.jangada.session.SessionFormatException;
 import io.jangada.session.SessionReply;
 import java.net.ProtocolException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Executes the requests of clients on a node. The futures never fail: a failure is a reply too. Thread-safe. */
+/** Executes the requests of clients on a node. Each gets one reply on any thread, also if it fails. Thread-safe. */
 record NodeRequests<R>(
         RaftNode<SessionReply<R>> node, ResultCodec<R> codec, UnaryOperator<byte[]> queries, int maxResultBytes) {
     /** Limits the time for which the command of a lost client uses memory. */
     private static final int LONGEST_ATTEMPT_MILLIS = 60_000;
 
-    CompletableFuture<FrameBody> propose(FrameBody.Command request) throws ProtocolException {
-        return submit(request, decode(request));
+    void propose(FrameBody.Command request, Consumer<FrameBody> client) throws ProtocolException {
+        submit(request, headerOf(request), client);
     }
 
     /**
      * Proposes a command only if its session belongs to the group of this node. A group that is founded again with the
      * same id repeats the ids of sessions, so the command could get the stored result of another client.
      */
-    CompletableFuture<FrameBody> propose(FrameBody.GroupCommand request) throws ProtocolException {
-        SessionCommand command = decode(request.command());
+    void propose(FrameBody.GroupCommand request, Consumer<FrameBody> client) throws ProtocolException {
+        SessionFormat.Header header = headerOf(request.command());
         RaftStatus status = node.status().raft();
         long identity = status.currentMembership().identity();
-        if (command instanceof SessionCommand.Open || identity == request.identity()) {
-            return submit(request.command(), command).thenApply(this::withIdentity);
-        }
-        if (identity == 0 && !status.leads()) {
-            return CompletableFuture.completedFuture(new FrameBody.Failure(
+        if (header.kind() == SessionFormat.Kind.OPEN || identity == request.identity()) {
+            submit(request.command(), header, reply -> client.accept(withIdentity(reply)));
+        } else if (identity == 0 && !status.leads()) {
+            client.accept(new FrameBody.Failure(
                     FailureKind.UNAVAILABLE, "The node has not received the identity of its group yet. Try again"));
+        } else {
+            client.accept(withIdentity(new FrameBody.SessionStatus(new SessionReply.Expired<>(header.sessionId()))));
         }
-        return CompletableFuture.completedFuture(
-                withIdentity(new FrameBody.SessionStatus(new SessionReply.Expired<>(sessionOf(command)))));
     }
 
     private FrameBody withIdentity(FrameBody reply) {
@@ -55,41 +55,33 @@ record NodeRequests<R>(
                 : reply;
     }
 
-    private static long sessionOf(SessionCommand command) {
-        if (command instanceof SessionCommand.Execute execute) {
-            return execute.sessionId();
-        }
-        return command instanceof SessionCommand.KeepAlive keepAlive
-                ? keepAlive.sessionId()
-                : ((SessionCommand.Close) command).sessionId();
-    }
-
-    private static SessionCommand decode(FrameBody.Command request) throws ProtocolException {
+    private static SessionFormat.Header headerOf(FrameBody.Command request) throws ProtocolException {
         try {
-            SessionCommand command = SessionCommand.decode(request.payload().bytes());
-            if (command instanceof SessionCommand.SetLimits) {
+            SessionFormat.Header header =
+                    SessionFormat.read(ByteBuffer.wrap(request.payload().bytes()));
+            if (header.kind() == SessionFormat.Kind.SET_LIMITS) {
                 throw new ProtocolException("it tried to change the limits of sessions, which only members may do");
             }
-            return command;
-        } catch (SessionFormatException e) {
+            return header;
+        } catch (IllegalArgumentException e) {
             throw new ProtocolException("it sent an invalid command: " + e.getMessage());
         }
     }
 
-    private CompletableFuture<FrameBody> submit(FrameBody.Command request, SessionCommand decoded) {
-        long session = decoded instanceof SessionCommand.Execute execute ? execute.sessionId() : 0;
+    private void submit(FrameBody.Command request, SessionFormat.Header header, Consumer<FrameBody> client) {
+        long session = header.kind() == SessionFormat.Kind.EXECUTE ? header.sessionId() : 0;
         byte[] command = request.payload().bytes();
         // A client whose clock is ahead would expire the sessions of all others.
         SessionCommand.setClock(command, System.currentTimeMillis());
-        return node.propose(command, Duration.ofMillis(Math.min(request.timeoutMillis(), LONGEST_ATTEMPT_MILLIS)))
-                .thenApply(reply -> reply(reply, session))
-                .exceptionally(NodeRequests::failure);
+        // Not proposeOwned: it shortens the timeout, and a wrapper of the node checks remote commands only in propose.
+        node.propose(command, Duration.ofMillis(Math.min(request.timeoutMillis(), LONGEST_ATTEMPT_MILLIS)))
+                .whenComplete((reply, why) -> client.accept(why == null ? reply(reply, session) : failure(why)));
     }
 
-    CompletableFuture<FrameBody> read(FrameBody.Query request) {
+    void read(FrameBody.Query request, Consumer<FrameBody> client) {
         byte[] query = request.payload().bytes();
-        return node.<FrameBody>read(request.level(), () -> result("query", () -> queries.apply(query)))
-                .exceptionally(NodeRequests::failure);
+        node.<FrameBody>read(request.level(), () -> result("query", () -> queries.apply(query)))
+                .whenComplete((reply, why) -> client.accept(why == null ? reply : failure(why)));
     }
 
     private FrameBody reply(SessionReply<R> reply, long session) {

@@ -33,7 +33,7 @@ final class ReadRetries {
                     last.kind() == FailureKind.OVERLOADED
                             ? new OverloadedException(text)
                             : new ReadTimeoutException(text));
-        } else if (!call.result.isDone()) {
+        } else if (!call.hasEnded()) {
             attempts++;
             router.request(new FrameBody.Query(level, new Payload(call.bytes)), nanos, this::replied);
         }

@@ -20,14 +20,13 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,11 +62,14 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
     private final ResultCodec<R> codec;
     private final ClientSession session;
     private final CallQueue queue;
+    private final Mailbox<Call> newCalls;
     private final RequestMemory memory = new RequestMemory();
     private final Consumer<RemoteClient<R>> afterClose;
 
-    /** The calls in progress. Its lock also guards {@link #sessionEnd}. */
-    private final Set<Call> calls = new HashSet<>();
+    private final AtomicInteger inProgress = new AtomicInteger();
+
+    /** Guards {@link #sessionEnd}, so that each accepted call reaches the thread of the client before the end. */
+    private final Object lock = new Object();
 
     /** Completes when this client has stopped using its router; null while the client is open. */
     private @Nullable CompletableFuture<?> sessionEnd;
@@ -82,6 +84,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         this.group = context.forHosts() ? router.group : null;
         this.session = new ClientSession(context, router);
         this.queue = new CallQueue(context);
+        this.newCalls = new Mailbox<>(context.loop(), queue::add);
         this.afterClose = afterClose;
     }
 
@@ -112,7 +115,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
      * @param timeout the longest time until the future completes, including connecting and all retries; at most a day
      */
     public CompletableFuture<R> propose(byte[] command, Duration timeout) {
-        return call(requireNonNull(command, "command"), timeout, session::submit, codec);
+        return call(requireNonNull(command, "command"), timeout, null, codec);
     }
 
     /** Queries the state machine. The result includes every command that was acknowledged before this call. */
@@ -134,7 +137,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
     public CompletableFuture<byte[]> read(ReadLevel level, byte[] query, Duration timeout) {
         requireNonNull(level, "level");
         requireNonNull(query, "query");
-        return call(query, timeout, call -> new ReadRetries(context, router, level, call).attempt(), ResultCodec.BYTES);
+        return call(query, timeout, level, ResultCodec.BYTES);
     }
 
     /** Returns the leader that the connected members report, or {@link NodeId#NONE}. */
@@ -143,7 +146,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
     }
 
     private <T> CompletableFuture<T> call(
-            byte[] bytes, Duration timeout, Consumer<Call> start, ResultCodec<T> decoder) {
+            byte[] bytes, Duration timeout, @Nullable ReadLevel level, ResultCodec<T> decoder) {
         try {
             RemoteArguments.time("timeout", timeout);
         } catch (IllegalArgumentException e) {
@@ -153,26 +156,15 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
             return rejected(new CommandTooLargeException(
                     RemoteArguments.tooLarge("request", bytes.length, "client", context.maxMessageBytes())));
         }
-        Call call = new Call(group, bytes.clone(), timeout);
-        CompletableFuture<T> future = new CompletableFuture<>();
-        call.result.whenComplete((result, failure) -> {
-            memory.release(call.reservedBytes);
-            synchronized (calls) {
-                calls.remove(call);
-            }
-            context.completions()
-                    .add(
-                            failure == null
-                                    ? () -> decode(result, decoder, future)
-                                    : () -> future.completeExceptionally(GroupErrors.named(group, failure)));
-        });
-        synchronized (calls) {
+        UserCall<T> call = new UserCall<>(bytes.clone(), timeout, level, decoder);
+        synchronized (lock) {
             if (sessionEnd != null) {
                 return rejected(closedException());
             }
-            boolean waits = calls.size() >= context.options().maxInFlight();
+            int earlier = inProgress.get();
+            boolean waits = earlier >= context.options().maxInFlight();
             if (waits && !context.options().waiting()) {
-                return rejected(new OverloadedException("The client has " + calls.size()
+                return rejected(new OverloadedException("The client has " + earlier
                         + " requests in progress. Wait until one completes, raise SessionOptions.maxInFlight,"
                         + " or use SessionOptions.withWaiting"));
             }
@@ -180,10 +172,46 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
             if (!memory.reserve(call.reservedBytes)) {
                 return rejected(memory.rejection());
             }
-            calls.add(call);
-            context.loop().execute(() -> queue.add(call, start));
+            inProgress.incrementAndGet();
+            newCalls.add(call);
         }
-        return future;
+        return call.future;
+    }
+
+    /** A call with the future of the user. */
+    private final class UserCall<T> extends Call {
+        final CompletableFuture<T> future = new CompletableFuture<>();
+        private final ResultCodec<T> decoder;
+
+        /** Null for a command. */
+        private final @Nullable ReadLevel level;
+
+        UserCall(byte[] bytes, Duration timeout, @Nullable ReadLevel level, ResultCodec<T> decoder) {
+            super(group, bytes, timeout);
+            this.level = level;
+            this.decoder = decoder;
+        }
+
+        @Override
+        void start() {
+            if (level == null) {
+                session.submit(this);
+            } else {
+                new ReadRetries(context, router, level, this).attempt();
+            }
+        }
+
+        @Override
+        void onEnd(byte @Nullable [] result, @Nullable Throwable failure) {
+            queue.remove(this);
+            memory.release(reservedBytes);
+            inProgress.decrementAndGet();
+            context.completions()
+                    .add(
+                            failure == null
+                                    ? () -> decode(result, decoder, future)
+                                    : () -> future.completeExceptionally(GroupErrors.named(group, failure)));
+        }
     }
 
     private <T> CompletableFuture<T> rejected(RaftException why) {
@@ -216,25 +244,24 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
 
     /** Rejects further requests, fails those in progress, and closes the session. The future never fails. */
     CompletableFuture<?> endSession() {
-        synchronized (calls) {
+        synchronized (lock) {
             if (sessionEnd == null) {
-                sessionEnd = CompletableFuture.completedFuture(List.copyOf(calls))
-                        .thenComposeAsync(this::abort, context.loop());
+                sessionEnd = CompletableFuture.completedFuture(queue).thenComposeAsync(this::abort, context.loop());
             }
             return sessionEnd;
         }
     }
 
     boolean isClosed() {
-        synchronized (calls) {
+        synchronized (lock) {
             return sessionEnd != null;
         }
     }
 
-    private CompletableFuture<Boolean> abort(List<Call> open) {
+    private CompletableFuture<Boolean> abort(CallQueue open) {
         // This comes first, because it fails the submitted commands that are known to have no effect.
         CompletableFuture<?> closing = session.close();
-        for (Call call : open) {
+        for (Call call : open.all()) {
             call.fail(
                     call.submitted
                             ? new OutcomeUnknownException("The client was closed before the command had a reply; it"

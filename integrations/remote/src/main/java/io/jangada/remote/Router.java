@@ -92,7 +92,7 @@ final class Router {
         if (best == null) {
             reply.accept(new FrameBody.Failure(FailureKind.UNAVAILABLE, links.notFound(group)));
         } else {
-            send(best, message, timeoutNanos, reply);
+            send(best, message, now, timeoutNanos, reply);
         }
     }
 
@@ -107,7 +107,7 @@ final class Router {
         }
     }
 
-    private void send(Route route, FrameBody message, long timeoutNanos, Consumer<FrameBody> consumer) {
+    private void send(Route route, FrameBody message, long sentNanos, long timeoutNanos, Consumer<FrameBody> consumer) {
         route.openRequests++;
         route.link.request(group, message, timeoutNanos, reply -> {
             route.openRequests--;
@@ -118,7 +118,7 @@ final class Router {
                 }
                 consumer.accept(new FrameBody.Failure(failure.kind(), route.link.address + ": " + failure.reason()));
             } else {
-                route.avoidedUntilNanos = System.nanoTime();
+                route.avoidedUntilNanos = sentNanos;
                 consumer.accept(reply);
             }
         });

@@ -12,13 +12,14 @@ import io.netty.channel.ChannelHandlerContext;
 import java.net.ProtocolException;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The connection of a server to one client. It checks the greeting and the limits, and sends replies. */
 final class ServerConnection extends Connection {
     private final ServerContext server;
     private final MemoryBudget.Share memory;
+    private final Mailbox<Reply> replies;
 
     /** The watched groups whose current view the client lacks. Guarded by its own lock, because nodes add to it. */
     private final Set<GroupId> changedViews = new LinkedHashSet<>();
@@ -37,10 +38,14 @@ final class ServerConnection extends Connection {
     /** The memory reserved for the request that is arriving. */
     private long arrivingBytes;
 
+    private record Reply(long request, FrameBody body, long reservedBytes) {}
+
     ServerConnection(Channel channel, Network network, ServerContext server) {
         super(channel, network);
         this.server = server;
         this.memory = server.memory.newShare();
+        this.replies =
+                new Mailbox<>(channel.eventLoop(), reply -> send(reply.request(), reply.body(), reply.reservedBytes()));
     }
 
     @Override
@@ -103,13 +108,13 @@ final class ServerConnection extends Connection {
     void handle(long request, FrameBody message) throws ProtocolException {
         if (message instanceof FrameBody.Command command) {
             // If the result does not fit into memory, the command has still taken effect. A retry gets its result.
-            replyLater(request, requireNonNull(arrivingFor).requests.propose(command), FailureKind.UNKNOWN);
+            requireNonNull(arrivingFor).requests.propose(command, replyTo(request, FailureKind.UNKNOWN));
         } else if (message instanceof FrameBody.GroupCommand command) {
-            replyLater(request, requireNonNull(arrivingFor).requests.propose(command), FailureKind.UNKNOWN);
+            requireNonNull(arrivingFor).requests.propose(command, replyTo(request, FailureKind.UNKNOWN));
         } else if (message instanceof FrameBody.Select select) {
             selected = select.group();
         } else if (message instanceof FrameBody.Query query) {
-            replyLater(request, requireNonNull(arrivingFor).requests.read(query), FailureKind.OVERLOADED);
+            requireNonNull(arrivingFor).requests.read(query, replyTo(request, FailureKind.OVERLOADED));
         } else if (message instanceof FrameBody.Watch watch) {
             sendView(watch.group());
         } else if (message instanceof FrameBody.Hello hello) {
@@ -117,6 +122,8 @@ final class ServerConnection extends Connection {
         } else {
             send(0, new FrameBody.Ping());
         }
+        // After an exception, the end of the connection releases the memory of the request.
+        arrivingFor = null;
     }
 
     private void greet(FrameBody.Hello hello) {
@@ -162,24 +169,19 @@ final class ServerConnection extends Connection {
         end(reason);
     }
 
-    /** Sends a reply when it is ready. The memory stays reserved until then, even if the connection ends. */
-    private void replyLater(long request, CompletableFuture<FrameBody> future, FailureKind withoutMemory) {
+    /** Returns the receiver of a reply. The memory stays reserved until it arrives, even if the connection ends. */
+    private Consumer<FrameBody> replyTo(long request, FailureKind withoutMemory) {
         GroupId group = requireNonNull(arrivingFor).group;
         long requestBytes = arrivingBytes;
-        arrivingFor = null;
-        future.thenAccept(reply -> {
+        return reply -> {
             long replyBytes = MemoryBudget.costOf(
                     reply instanceof FrameBody.Result result ? result.payload().bytes().length : 0);
             if (memory.exchange(group, requestBytes, replyBytes)) {
-                reply(request, reply, replyBytes);
+                replies.add(new Reply(request, reply, replyBytes));
             } else {
-                reply(request, noMemory(withoutMemory), requestBytes);
+                replies.add(new Reply(request, noMemory(withoutMemory), requestBytes));
             }
-        });
-    }
-
-    private void reply(long request, FrameBody reply, long reservedBytes) {
-        Network.runUnlessClosed(channel.eventLoop(), () -> send(request, reply, reservedBytes));
+        };
     }
 
     @Override

@@ -96,6 +96,22 @@ class RemoteClientTest {
     }
 
     @Test
+    void eachRequestOfASilentConnectionEndsAtItsOwnDeadline() throws Exception {
+        FaultProxy proxy = group.proxy(1);
+        RemoteClient<String> client = group.connect(proxy.address());
+        proxy.hold();
+        CompletableFuture<byte[]> patient = client.read(bytes("count"));
+        long start = System.nanoTime();
+        CompletableFuture<byte[]> later = client.read(ReadLevel.LOCAL, bytes("count"), SHORT.multipliedBy(3));
+        CompletableFuture<byte[]> sooner = client.read(ReadLevel.LOCAL, bytes("count"), SHORT);
+        assertThat(failure(sooner)).isInstanceOf(ReadTimeoutException.class);
+        assertThat(failure(later)).isInstanceOf(ReadTimeoutException.class);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(SHORT.multipliedBy(3));
+        proxy.heal();
+        assertThat(patient.join()).isEqualTo(bytes("0"));
+    }
+
+    @Test
     void closingEndsOpenRequestsWithTheirPossibleEffect() throws Exception {
         FaultProxy proxy = group.proxy(1);
         RemoteClient<String> client = group.own(

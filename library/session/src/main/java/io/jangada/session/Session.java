@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +62,10 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     private final RequestMemory memory = new RequestMemory();
 
     private final Object lock = new Object();
-    private final TreeSet<Long> unanswered = new TreeSet<>();
+
+    /** The sequence numbers in use, in ascending order. */
+    private final Set<Long> unanswered = new LinkedHashSet<>();
+
     private final Set<Submission> waiting = new LinkedHashSet<>();
     private boolean startsWaiting;
     private long nextSequence;
@@ -232,7 +234,8 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
 
     private boolean hasRoom() {
         return unanswered.isEmpty()
-                || (unanswered.size() < options.maxInFlight() && nextSequence - unanswered.first() < window);
+                || (unanswered.size() < options.maxInFlight()
+                        && nextSequence - unanswered.iterator().next() < window);
     }
 
     private boolean isIdle() {
@@ -297,7 +300,7 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     /** Returns the sequence number before the oldest command without a reply. */
     private long acknowledged() {
         synchronized (lock) {
-            return (unanswered.isEmpty() ? nextSequence : unanswered.first()) - 1;
+            return (unanswered.isEmpty() ? nextSequence : unanswered.iterator().next()) - 1;
         }
     }
 

@@ -3,6 +3,7 @@ package io.jangada.remote.wire;
 import io.netty.buffer.ByteBuf;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the bytes of one connection into frames. It allocates memory for a body only after the receiver has admitted
@@ -25,9 +26,12 @@ public final class FrameReader {
         BODY
     }
 
-    private final ByteBuffer header = ByteBuffer.allocate(FrameType.HEADER_BYTES);
     private Part part = Part.PREFACE;
-    private ByteBuffer target = ByteBuffer.allocate(Integer.BYTES);
+    private int partBytes = Integer.BYTES;
+
+    /** The bytes of a part that has arrived only partly. */
+    private @Nullable ByteBuffer incomplete;
+
     private FrameType type = FrameType.PING;
     private long request;
     private int bytesToSkip;
@@ -37,26 +41,36 @@ public final class FrameReader {
      *
      * @throws ProtocolException if the bytes are invalid. Do not use this reader after that
      */
-    public void read(ByteBuf in, Receiver receiver) throws ProtocolException {
-        while (true) {
-            int skipped = Math.min(bytesToSkip, in.readableBytes());
-            in.skipBytes(skipped);
-            bytesToSkip -= skipped;
-            target.limit(target.position() + Math.min(target.capacity() - target.position(), in.readableBytes()));
-            in.readBytes(target);
-            if (target.position() < target.capacity()) {
-                return;
-            }
-            ByteBuffer bytes = target.flip();
+    public void read(ByteBuf buffer, Receiver receiver) throws ProtocolException {
+        ByteBuffer in = buffer.nioBuffer();
+        buffer.skipBytes(in.remaining());
+        for (ByteBuffer bytes = nextPart(in); bytes != null; bytes = nextPart(in)) {
             Part complete = part;
             part = Part.HEADER;
-            target = header;
+            partBytes = FrameType.HEADER_BYTES;
             switch (complete) {
                 case PREFACE -> checkPreface(bytes);
-                case HEADER -> readHeader(receiver);
+                case HEADER -> readHeader(bytes, receiver);
                 case BODY -> receiver.receive(request, BodyDecoder.decode(type, bytes));
             }
         }
+    }
+
+    /** Returns the next part, or null if it is incomplete. Copies only a part that arrives in several buffers. */
+    private @Nullable ByteBuffer nextPart(ByteBuffer in) {
+        int skipped = Math.min(bytesToSkip, in.remaining());
+        bytesToSkip -= skipped;
+        int start = in.position() + skipped;
+        int length = Math.min(incomplete == null ? partBytes : incomplete.remaining(), in.limit() - start);
+        ByteBuffer piece = in.position(start + length).slice(start, length);
+        if (length == partBytes) {
+            return piece;
+        } else if (length == 0) {
+            return null;
+        }
+        ByteBuffer joined = (incomplete == null ? ByteBuffer.allocate(partBytes) : incomplete).put(piece);
+        incomplete = joined.hasRemaining() ? joined : null;
+        return incomplete == null ? joined.flip() : null;
     }
 
     private static void checkPreface(ByteBuffer bytes) throws ProtocolException {
@@ -66,17 +80,16 @@ public final class FrameReader {
         }
     }
 
-    private void readHeader(Receiver receiver) throws ProtocolException {
+    private void readHeader(ByteBuffer header, Receiver receiver) throws ProtocolException {
         type = FrameType.of(header.get());
         request = header.getLong();
         int length = header.getInt();
-        header.clear();
         if (length < 0 || length > type.maxBodyBytes()) {
             throw new ProtocolException("it sent a frame " + type + " with the invalid length " + length);
         }
         if (receiver.admit(type, request, length)) {
             part = Part.BODY;
-            target = ByteBuffer.allocate(length);
+            partBytes = length;
         } else {
             bytesToSkip = length;
         }

@@ -1,0 +1,49 @@
+package io.jangada.remote;
+
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes items to a network thread in their order, with one task for all that arrive until it runs. Thread-safe. */
+final class Mailbox<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
+
+    private final EventLoop loop;
+    private final Consumer<T> receiver;
+    private List<T> items = new ArrayList<>();
+
+    Mailbox(EventLoop loop, Consumer<T> receiver) {
+        this.loop = loop;
+        this.receiver = receiver;
+    }
+
+    void add(T item) {
+        boolean first;
+        synchronized (this) {
+            first = items.isEmpty();
+            items.add(item);
+        }
+        if (first) {
+            Network.runUnlessClosed(loop, this::deliver);
+        }
+    }
+
+    private void deliver() {
+        List<T> batch;
+        synchronized (this) {
+            batch = items;
+            items = new ArrayList<>();
+        }
+        for (T item : batch) {
+            try {
+                receiver.accept(item);
+            } catch (RuntimeException | Error e) {
+                // For example, one large message finds no direct memory. The other items must still arrive.
+                LOG.warn("Cannot send a request or reply. Its client repeats it until the deadline", e);
+            }
+        }
+    }
+}
