@@ -62,7 +62,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
     private final ResultCodec<R> codec;
     private final ClientSession session;
     private final CallQueue queue;
-    private final Mailbox<Call> newCalls;
+    private final LoopQueue<Call> newCalls;
     private final RequestMemory memory = new RequestMemory();
     private final Consumer<RemoteClient<R>> afterClose;
 
@@ -84,7 +84,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         this.group = context.forHosts() ? router.group : null;
         this.session = new ClientSession(context, router);
         this.queue = new CallQueue(context);
-        this.newCalls = new Mailbox<>(context.loop(), queue::add);
+        this.newCalls = new LoopQueue<>(context.loop(), queue::add);
         this.afterClose = afterClose;
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerConnection extends Connection {
     private final ServerContext server;
     private final MemoryBudget.Share memory;
-    private final Mailbox<Reply> replies;
+    private final LoopQueue<Reply> replies;
 
     /** The watched groups whose current view the client lacks. Guarded by its own lock, because nodes add to it. */
     private final Set<GroupId> changedViews = new LinkedHashSet<>();
@@ -44,8 +44,8 @@ final class ServerConnection extends Connection {
         super(channel, network);
         this.server = server;
         this.memory = server.memory.newShare();
-        this.replies =
-                new Mailbox<>(channel.eventLoop(), reply -> send(reply.request(), reply.body(), reply.reservedBytes()));
+        this.replies = new LoopQueue<>(
+                channel.eventLoop(), reply -> send(reply.request(), reply.body(), reply.reservedBytes()));
     }
 
     @Override

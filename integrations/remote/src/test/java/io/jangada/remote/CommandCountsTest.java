@@ -94,11 +94,11 @@ class CommandCountsTest {
     }
 
     @Test
-    void oneTaskDeliversAllItemsOfAMailboxEvenIfOneFails() {
+    void oneTaskDeliversAllItemsOfALoopQueueEvenIfOneFails() {
         List<Runnable> tasks = new ArrayList<>();
         List<Integer> received = new ArrayList<>();
         EventLoop loop = loopWith((proxy, method, arguments) -> tasks.add((Runnable) arguments[0]));
-        Mailbox<String> mailbox = new Mailbox<>(loop, item -> received.add(Integer.valueOf(item)));
+        LoopQueue<String> mailbox = new LoopQueue<>(loop, item -> received.add(Integer.valueOf(item)));
         List.of("1", "no number", "3").forEach(mailbox::add);
         tasks.remove(0).run();
         mailbox.add("4");

@@ -61,7 +61,7 @@ final class RequestCounts {
                 1_024,
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-"-XX:MarkSweepAlwaysCompactCount=1",
+                "-XX:MarkSweepAlwaysCompactCount=1",
                 "-D" + BenchedGroups.PROPERTY + "=" + groups);
         return Cluster.start(command, 1, Files.createTempDirectory(folder, "stepped"));
     }

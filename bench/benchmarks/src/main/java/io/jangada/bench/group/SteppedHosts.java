@@ -1,6 +1,5 @@
 package io.jangada.bench.group;
 
-import java.lang.management.ManagementFactory;
 import io.jangada.HostEnvironment;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
@@ -27,6 +26,7 @@ import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -49,7 +49,8 @@ import java.util.function.Supplier;
  *   <li>{@code groups} creates further groups.
  * </ul>
  *
- * {@code messages} returns the messages for each request of the latest load, and {@code objects} the live heap without direct buffers.
+ * {@code messages} returns the messages for each request of the latest load, and {@code objects} the live heap without
+ * direct buffers.
  */
 final class SteppedHosts implements BenchedNode {
     /** A command takes five turns. */
@@ -132,10 +133,11 @@ final class SteppedHosts implements BenchedNode {
             return Double.toString(messages / (double) requests);
         }
         if (request.equals("objects")) {
- ManagementFactory.getMemoryMXBean().gc();
- return Long.toString(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
- }
- requests = Long.parseLong(argument);
+            ManagementFactory.getMemoryMXBean().gc();
+            return Long.toString(
+                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        }
+        requests = Long.parseLong(argument);
         messages = 0;
         begun = 0;
         completed = 0;

@@ -33,7 +33,8 @@ final class RequestCountsTest {
             each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.74, withinPercentage(3));
             reads.run();
             each.assertThat(counters.allocatedBytes(reads)).isCloseTo(3_970, withinPercentage(3));
-            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.22, withinPercentage(3)); each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(129_000, withinPercentage(3));
+            each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.22, withinPercentage(3));
+            each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(129_000, withinPercentage(3));
             each.assertThat(sum(counters.bytecodes(reads))).isCloseTo(46_300, withinPercentage(3));
             each.assertAll();
         }
@@ -48,7 +49,7 @@ final class RequestCountsTest {
             SoftAssertions each = new SoftAssertions();
             each.assertThat(counts.slowBytecodes()).isCloseTo(134_000, withinPercentage(3));
             each.assertThat(counts.singleBytecodes()).isCloseTo(224_800, withinPercentage(3));
-            each.assertThat(counts.heapBytes()).isCloseTo(1, withinPercentage(5));
+            each.assertThat(counts.heapBytes()).isCloseTo(18_500, withinPercentage(5));
             each.assertThat(counts.messages()).isCloseTo(101, withinPercentage(3));
             each.assertAll();
         }

@@ -64,17 +64,17 @@ final class IdleCheck {
             return true;
         }
         boolean equal = current.identity() != 0 && current.learners().isEmpty() && keepTheirRoles(node -> true);
- for (NodeId voter : current.voters()) {
-  equal &= !current.infoOf(voter).isWitness() && current.infoOf(voter).incarnation() != 0;
- }
- if (equal) {
-  equalVoters = current;
-  draining = context.draining;
- }
- return equal;
- }
+        for (NodeId voter : current.voters()) {
+            equal &= !current.infoOf(voter).isWitness() && current.infoOf(voter).incarnation() != 0;
+        }
+        if (equal) {
+            equalVoters = current;
+            draining = context.draining;
+        }
+        return equal;
+    }
 
- /** Returns false if one of these members should become the leader or a voter. */
+    /** Returns false if one of these members should become the leader or a voter. */
     private boolean keepTheirRoles(Predicate<NodeId> members) {
         Membership membership = context.membership();
         for (NodeId node : context.others()) {

@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes items to a network thread in their order, with one task for all that arrive until it runs. Thread-safe. */
-final class Mailbox<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
+final class LoopQueue<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(LoopQueue.class);
 
     private final EventLoop loop;
     private final Consumer<T> receiver;
     private List<T> items = new ArrayList<>();
 
-    Mailbox(EventLoop loop, Consumer<T> receiver) {
+    LoopQueue(EventLoop loop, Consumer<T> receiver) {
         this.loop = loop;
         this.receiver = receiver;
     }
