@@ -22,17 +22,17 @@ final class GroupRestart {
     private GroupRestart() {}
 
     /**
-     * Starts groups on all cores, and waits for them. The functions of a user need not be thread-safe, so this thread
-     * creates the builders and opens custom stores. A simulator needs one thread for everything.
+     * Starts groups and waits for them. The calling thread creates the builders, and with one thread it does
+     * everything.
      */
     static <R> void startEach(
             List<GroupId> groups,
             Function<GroupId, Jangada<R>> builders,
-            HostEnvironment environment,
+            int threadCount,
             BiConsumer<GroupId, RaftNode<R>> onStart,
             BiConsumer<GroupId, Throwable> onFailure) {
-        ExecutorService threads = Executors.newFixedThreadPool(
-                Runtime.getRuntime().availableProcessors(), task -> new Thread(task, "jangada-restart"));
+        ExecutorService threads =
+                Executors.newFixedThreadPool(threadCount, task -> new Thread(task, "jangada-restart"));
         Map<GroupId, CompletableFuture<RaftNode<R>>> starts = new LinkedHashMap<>();
         try {
             for (GroupId group : groups) {
@@ -40,9 +40,7 @@ final class GroupRestart {
                 starts.put(group, start);
                 try {
                     Jangada<R> builder = builders.apply(group);
-                    Executor executor = environment instanceof SystemEnvironment && !builder.hasCustomStore()
-                            ? threads
-                            : Runnable::run;
+                    Executor executor = threadCount > 1 ? threads : Runnable::run;
                     executor.execute(() -> run(builder, start));
                 } catch (Throwable e) {
                     start.completeExceptionally(e);
@@ -70,12 +68,11 @@ final class GroupRestart {
     }
 
     static <R> Map<GroupId, RaftNode<R>> startAll(
-            List<GroupId> groups, Function<GroupId, Jangada<R>> builders, HostEnvironment environment)
-            throws IOException {
+            List<GroupId> groups, Function<GroupId, Jangada<R>> builders, int threadCount) throws IOException {
         Map<GroupId, RaftNode<R>> started = new LinkedHashMap<>();
         List<GroupId> failed = new ArrayList<>();
         List<Throwable> causes = new ArrayList<>();
-        startEach(groups, builders, environment, started::put, (group, cause) -> {
+        startEach(groups, builders, threadCount, started::put, (group, cause) -> {
             if (failed.size() < MAX_REPORTED) {
                 failed.add(group);
                 causes.add(cause);

@@ -36,6 +36,7 @@ public final class HostBuilder {
     private long memoryBytes;
 
     private boolean spreadsLeaders = true;
+    private int startThreads = 1;
     private @Nullable Path folder;
     private boolean inMemory;
     private @Nullable HostEnvironment customEnvironment;
@@ -176,6 +177,16 @@ public final class HostBuilder {
         return this;
     }
 
+    /**
+     * Sets whether {@link #start} and {@link RaftHost#startGroups} open the stored groups on all cores. Other threads
+     * then call the factories and the state machines while the caller waits. So the caller must not hold a lock that
+     * they need, and must not be a static initializer. The default is false.
+     */
+    public HostBuilder parallelStart(boolean on) {
+        startThreads = on ? Math.max(2, Runtime.getRuntime().availableProcessors()) : 1;
+        return this;
+    }
+
     /** Sets the numbers of threads. The defaults are one loop for each processor but at least 2, then 8 and 4. */
     public HostBuilder threads(WorkerPool.Sizes value) {
         threads = requireNonNull(value, "value");
@@ -241,7 +252,8 @@ public final class HostBuilder {
                             catalog,
                             stores,
                             shared,
-                            transport),
+                            transport,
+                            startThreads),
                     opened,
                     factory,
                     groupSettings);

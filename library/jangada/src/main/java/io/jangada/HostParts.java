@@ -24,7 +24,8 @@ record HostParts(
         GroupCatalog catalog,
         HostStores stores,
         SharedTransport transport,
-        Transport carrier) {
+        Transport carrier,
+        int startThreads) {
     /** Returns the default settings of a group. */
     NodeSettings nodeSettings() {
         NodeSettings settings = NodeSettings.forManyGroups();

@@ -476,8 +476,4 @@ public final class Jangada<R extends @Nullable Object> {
                             + "() for one group: all groups of a host share this setting. Use RaftHost.builder()"));
         }
     }
-
-    boolean hasCustomStore() {
-        return stores.customLog != null || stores.customSnapshots != null;
-    }
 }

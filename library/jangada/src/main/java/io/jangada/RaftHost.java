@@ -200,7 +200,7 @@ public final class RaftHost implements AutoCloseable {
         GroupRestart.startEach(
                 groups(),
                 group -> withFactory(group, machines),
-                parts.environment(),
+                parts.startThreads(),
                 (group, node) -> {},
                 (group, e) -> LOG.error(
                         "group {}: cannot start. Remove the cause and restart the host, or move the replica",
@@ -224,7 +224,11 @@ public final class RaftHost implements AutoCloseable {
     }
 
     private synchronized void requireRoom(GroupId group) {
-        if (nodes.size() + changing.size() > MAX_GROUPS) {
+        if (nodes.size()
+                        + changing.stream()
+                                .filter(each -> !nodes.containsKey(each))
+                                .count()
+                > MAX_GROUPS) {
             throw cannotStart(group, "a host runs at most " + MAX_GROUPS + " groups. Use another host");
         }
     }
@@ -251,7 +255,7 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Starts each of the {@link #groups} that does not run, with the members in its data. Call it after a restart. It
-     * uses all cores, but calls both functions on the calling thread.
+     * calls both functions on the calling thread, also with {@link HostBuilder#parallelStart}.
      *
      * @param stateMachines creates the state machine of a group
      * @param settings changes the builder of a group. It must not start the node
@@ -273,7 +277,7 @@ public final class RaftHost implements AutoCloseable {
                     settings.accept(group, builder);
                     return builder;
                 },
-                parts.environment());
+                parts.startThreads());
     }
 
     /**

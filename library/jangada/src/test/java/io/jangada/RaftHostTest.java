@@ -22,11 +22,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Phaser;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Creates, lists and removes groups on hosts with real folders and sockets. */
 @Timeout(120)
@@ -110,6 +115,31 @@ class RaftHostTest {
         assertThat(started).containsOnlyKeys(FIRST);
         assertThat(started.values())
                 .allSatisfy(node -> assertThat(node.propose(LINE).join()).isEqualTo("2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyAParallelStartOpensGroupsOnOtherThreads(boolean parallel) throws IOException {
+        try (RaftHost before = builder().start()) {
+            alone(before, FIRST).propose(LINE).join();
+            alone(before, SECOND).propose(LINE).join();
+        }
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        Phaser together = new Phaser(parallel ? 2 : 1);
+
+        RaftHost host = start(builder()
+                .parallelStart(parallel)
+                .stateMachines(
+                        group -> {
+                            threads.add(Thread.currentThread());
+                            together.arriveAndAwaitAdvance();
+                            return new Lines();
+                        },
+                        (group, builder) -> builder.requestTimeout(LONG)));
+
+        assertThat(threads.contains(Thread.currentThread())).isEqualTo(!parallel);
+        assertThat(List.of(FIRST, SECOND)).allMatch(group -> "2"
+                .equals(host.node(group).orElseThrow().propose(LINE).join()));
     }
 
     @Test

@@ -8,10 +8,19 @@ import static io.jangada.core.Core.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.config.Options;
+import io.jangada.core.config.RaftConfig;
+import io.jangada.core.config.Recovered;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
+import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.model.HardState;
+import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.LogState;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.Promised;
+import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import java.util.List;
@@ -76,5 +85,32 @@ class DelayedTickTest {
         replicate(A);
 
         assertThat(delayedTickSendsHeartbeats()).isTrue();
+    }
+
+    /** An old response can make the leader believe that this follower is complete. */
+    @Test
+    void aFollowerThatHasLostEntriesAsksASteadyLeaderForHeartbeats() {
+        LogPosition lost = new LogPosition(3, 5);
+        LogState damaged = new LogState(
+                new HardState(5, NodeId.NONE), 1, 0, 0, List.of(), List.of(), new Promised(lost, lost), List.of());
+        Raft follower = Raft.start(RaftConfig.of(ME, Membership.ofVoters(ME, A, B)), new Recovered(damaged, 0), 1, 0);
+        follower.receive(new HeartbeatRequest(A, ME, 5, 1, 0), 0, new Effects());
+        follower.contact(A, 200 * MS);
+        Effects effects = new Effects();
+
+        assertThat(follower.nextDeadline(A::equals, 200 * MS)).isLessThanOrEqualTo(300 * MS);
+        follower.step(new Event.Tick(), 300 * MS, effects);
+
+        assertThat(effects.promises()).map(Effects.Promise::message).contains(new HeartbeatResponse(ME, A, 5, 0, 0));
+    }
+
+    @Test
+    void aSteadyLeaderAnswersAReportWithHeartbeats() {
+        replicate(A, B);
+        assertThat(core.raft.nextDeadline(node -> true, core.now)).isEqualTo(Long.MAX_VALUE);
+
+        assertThat(core.receive(new HeartbeatResponse(A, ME, 5, 0, 0)).messages())
+                .hasSize(2)
+                .allMatch(HeartbeatRequest.class::isInstance);
     }
 }

@@ -180,16 +180,6 @@ public final class Replicator {
         return sinceNanos;
     }
 
-    /** Sends the commit index again to a follower that may have missed it. */
-    public void repeatCommit(NodeId node, long nowNanos, Effects out) {
-        Peer peer = find(node);
-        if (peer != null) {
-            peer.setCommitSent(0);
-            sender.endQuiet();
-            sendToAll(nowNanos, out);
-        }
-    }
-
     /**
      * Returns the replication state of all followers.
      *

@@ -94,12 +94,14 @@ final class Follower extends NonLeader {
         return awaitsCommit() ? commitDueNanos : Long.MAX_VALUE;
     }
 
-    /** A steady leader sends no heartbeats that would repeat a lost commit notice. */
+    /** A steady leader sends no heartbeats, which would repeat a lost commit notice and detect lost entries. */
     private boolean awaitsCommit() {
-        return context.hasContacts && !leader.isNone() && context.log.commitIndex() < context.log.lastIndex();
+        return context.hasContacts
+                && !leader.isNone()
+                && (context.log.commitIndex() < context.log.lastIndex() || context.damage.lacksAcknowledged());
     }
 
-    /** Sends a response without a request. The leader repeats its commit index then. */
+    /** Sends a response without a request. A steady leader answers with a round of heartbeats. */
     private void report() {
         context.sendAfterTerm(
                 new HeartbeatResponse(context.self(), leader, context.term(), 0, context.log.lastIndex()));

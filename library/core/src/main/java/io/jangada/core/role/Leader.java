@@ -250,8 +250,9 @@ final class Leader extends ActiveRole {
         transfer.successors.observe(message);
         proposals.space.observe(message);
         replicator.onHeartbeatResponse(message, context.now(), context.out());
-        if (message.round() == 0 && context.hasContacts) {
-            replicator.repeatCommit(message.from(), context.now(), context.out());
+        if (message.round() == 0 && context.hasContacts && context.now() - heartbeatDeadlineNanos >= 0) {
+            // The follower may lack the commit index or entries. The round repeats the former, and detects the latter.
+            sendHeartbeats();
         }
         reads.confirm(rounds.confirmedRound());
         beginRoundForReads();

@@ -216,7 +216,7 @@ public final class CoreSteps implements Turn {
 
     /** Publishes what changes with the time alone: the progress of the members, and a stall of the disk. */
     void publishProgress(long nanos) {
-        reports.turnEnded(raft, status.raft(), timing(), nanos);
+        reports.turnEnded(raft, status.raft(), true, timing(), nanos);
         if (!hasFailed() && standing.disk().stallObserved(raft.diskStall(nanos))) {
             publishDisk();
         }

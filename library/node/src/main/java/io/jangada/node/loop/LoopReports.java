@@ -181,11 +181,11 @@ public final class LoopReports {
         }
     }
 
-    void turnEnded(Raft raft, RaftStatus status, Timing timing, long nowNanos) {
+    void turnEnded(Raft raft, RaftStatus status, boolean checks, Timing timing, long nowNanos) {
         damage.observe(status.damage(), nowNanos);
         if (status.leads()) {
             leaderHeard(nowNanos);
         }
-        progress.update(raft, status.leads(), timing, nowNanos);
+        progress.update(raft, status.leads(), checks, timing, nowNanos);
     }
 }

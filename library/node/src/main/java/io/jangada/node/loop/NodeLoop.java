@@ -132,7 +132,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             nowNanos = runChecks(nowNanos);
         } else if (steps.status().leads()) {
             // The progress of the members must be at most one heartbeat interval old.
-            reports.turnEnded(raft, steps.status(), steps.timing(), nowNanos);
+            reports.turnEnded(raft, steps.status(), false, steps.timing(), nowNanos);
         }
         dueNanos = Math.min(dutyNanos, submitter.nextDeadline(nowNanos));
         dueNanos = Math.min(dueNanos, timers.deadlineNanos(steps.status(), standing.ticks(), checks, nowNanos));

@@ -31,9 +31,11 @@ public final class PublishedProgress {
         return latest;
     }
 
-    /** Updates the progress if it is due. */
-    public void update(Raft raft, boolean leads, Timing timing, long nowNanos) {
-        if (latest.isEmpty() ? leads : !leads || nowNanos - publishedAtNanos >= timing.heartbeatIntervalNanos()) {
+    /** Updates the progress if it is due, or if this may be the last call before an idle period. */
+    public void update(Raft raft, boolean leads, boolean last, Timing timing, long nowNanos) {
+        if (latest.isEmpty()
+                ? leads
+                : !leads || last || nowNanos - publishedAtNanos >= timing.heartbeatIntervalNanos()) {
             publishedAtNanos = nowNanos;
             latest = raft.progress(nowNanos);
             if (!silentSince.isEmpty()) {

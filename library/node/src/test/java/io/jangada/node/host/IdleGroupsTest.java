@@ -108,6 +108,21 @@ class IdleGroupsTest {
     }
 
     @Test
+    void anIdleLeaderShowsTheFinalProgress() {
+        for (int seed = 1; seed <= 5; seed++) {
+            hosts = new VirtualHosts(seed);
+            hosts.maxDelayMillis = 10;
+            startIdle();
+
+            eachGroup(group -> {
+                LocalNode<String> leader = hosts.node(hosts.leader(group), group);
+                long last = leader.status().raft().lastIndex();
+                assertThat(leader.progress()).hasSize(2).allMatch(peer -> peer.matchIndex() == last);
+            });
+        }
+    }
+
+    @Test
     void aDeadHostIsReplacedAndCatchesUpAfterItsRestart() {
         long dead = startIdle();
         hosts.kill(dead);
