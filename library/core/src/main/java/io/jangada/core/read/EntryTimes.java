@@ -34,6 +34,12 @@ final class EntryTimes {
         }
     }
 
+    /** Returns whether at least this time has passed between the two latest marks. */
+    boolean followsPause(long pauseNanos) {
+        int last = marks.size() - 1;
+        return last > 2 && marks.get(last) - marks.get(last - 2) >= pauseNanos;
+    }
+
     /** Returns the latest known time that is not after the creation of this entry; empty if the entry is too old. */
     OptionalLong createdSince(long index) {
         for (int at = marks.size() - 2; at >= 0; at -= 2) {

@@ -106,6 +106,11 @@ public final class HeartbeatRounds {
         heard.remove(node);
     }
 
+    /** Returns whether the latest entries have ended a pause of at least this length. */
+    public boolean entriesFollowPause(long pauseNanos) {
+        return entries.followsPause(pauseNanos);
+    }
+
     /** Records that this leader has created an entry. */
     public void entryCreated(long index, long nowNanos) {
         entries.created(index, nowNanos);
