@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record KnownBug(String name, String description, Map<String, String> notes, String edits) {
     private static final Path RESOURCES = Path.of("src/test/resources");
     private static final Set<String> KEYS =
-            Set.of("explorer", "checkers", "needs", "only", "disks", "lasting", "absent", "outside");
+            Set.of("explorer", "checkers", "needs", "only", "disks", "lasting", "failure", "absent", "outside");
 
     public KnownBug {
         notes = Map.copyOf(notes);
@@ -102,6 +102,10 @@ public record KnownBug(String name, String description, Map<String, String> note
     /** Returns the plan of this seed, or null if it lacks a fault or an activity that this bug needs. */
     @Nullable
     FaultPlan planFor(long seed) {
+        String failure = note("failure");
+        if (failure != null && DetectionRun.Failure.valueOf(failure) != DetectionRun.failureOf(seed)) {
+            return null;
+        }
         FaultPlan plan =
                 switch (notes.getOrDefault("disks", "intact")) {
                     case "intact", "one log", "erased", "careless" -> FaultPlan.of(seed);

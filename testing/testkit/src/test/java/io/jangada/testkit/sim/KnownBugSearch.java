@@ -64,8 +64,8 @@ final class KnownBugSearch {
                 if (!without.isEmpty()) {
                     throw new AssertionError("seed " + seed + " also fails without " + bug.name() + ": " + without);
                 }
-                String lasting = bug.note("lasting");
-                String where = lasting != null ? " of " + lasting : bug.disksOfSeed();
+                String failure = bug.notes().getOrDefault("lasting", bug.note("failure"));
+                String where = failure != null ? " of " + failure : bug.disksOfSeed();
                 return "run " + runs + ", seed " + seed + where + ": "
                         + violation.split(":", 2)[0];
             }
@@ -81,7 +81,9 @@ final class KnownBugSearch {
 
     /** Returns the violation of this seed, beginning with the name of its checker; empty if there is none. */
     private static String run(KnownBug bug, long seed) {
-        if ("erased".equals(bug.note("disks"))) {
+        if (bug.note("failure") != null) {
+            return FailureDetectionTest.failureOf(seed);
+        } else if ("erased".equals(bug.note("disks"))) {
             return OperatorSimulationTest.failureOf(seed);
         } else if ("careless".equals(bug.note("disks"))) {
             return new CarelessSimulationTest().failureOf(seed);

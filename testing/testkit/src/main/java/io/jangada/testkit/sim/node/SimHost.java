@@ -20,6 +20,7 @@ import io.jangada.testkit.sim.SimProcess;
 import io.jangada.testkit.sim.SimProcess.Part;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.state.SimStateMachine;
+import io.jangada.testkit.sim.store.SharedLogTables;
 import io.jangada.testkit.sim.store.SimFolders;
 import io.jangada.testkit.sim.world.DriftingClock;
 import io.jangada.testkit.sim.world.Pause;
@@ -53,6 +54,7 @@ public final class SimHost {
     private final SimWorld world;
     private final DriftingClock clock;
     private final SimRandom chance;
+    private final SimRandom releases;
     /** The latest replica of each further group, including removed ones. */
     private final Map<GroupId, GroupOnHost> replicas = new LinkedHashMap<>();
 
@@ -64,6 +66,9 @@ public final class SimHost {
     /** True from a failure of the disk until the restart that it causes. */
     private boolean failed;
 
+    /** True if the latest run behaves as the {@link OlderRelease}; null before the first one. */
+    private @Nullable Boolean older;
+
     private long syncsAtLatestWrite;
 
     SimHost(SimNode node, NodeId id, SimWorld world, DriftingClock clock) {
@@ -72,6 +77,7 @@ public final class SimHost {
         this.world = world;
         this.clock = clock;
         this.chance = world.chance().fork("host " + id);
+        this.releases = world.chance().fork("releases of host " + id);
         this.passive = new PassiveGroups(world, this);
     }
 
@@ -132,7 +138,8 @@ public final class SimHost {
         RaftHost host = configure(RecordedHost.of(null, coverage).builder())
                 .transport(config -> {
                     Transport faulty = factory.hostTransport(network.apply(config.incarnation()));
-                    transport[0] = new IdleDetector(id, world, new ObservedGroups(this, faulty), this::leads);
+                    transport[0] =
+                            new IdleDetector(id, world, drawRelease(new ObservedGroups(this, faulty)), this::leads);
                     return transport[0];
                 })
                 .environment(process)
@@ -148,6 +155,16 @@ public final class SimHost {
             user.started(this);
         }
         return process.log().open(GroupId.FIRST, folders().open(GroupId.FIRST));
+    }
+
+    /** In a quarter of the seeds, each start draws the release. */
+    private Transport drawRelease(Transport current) {
+        boolean next = world.chance().fork("mixed releases").chance(0.25) && releases.chance(0.5);
+        if (older != null && older != next) {
+            world.stats().host(next ? HostEvent.HOST_ROLLED_BACK : HostEvent.HOST_UPGRADED, 1);
+        }
+        older = next;
+        return next ? new OlderRelease(current) : current;
     }
 
     /** Fails while the host starts, because the user decides when a stored group runs. The host must start anyway. */
@@ -312,6 +329,7 @@ public final class SimHost {
         }
         if (running() != null) {
             checkStatus(ending.host());
+            checkRows();
             if (!powerFailure && !node.disk().mayFail() && chance.chance(0.5)) {
                 ending.host().close();
             } else if (powerFailure && user != null) {
@@ -339,6 +357,14 @@ public final class SimHost {
                 || status.groups().running() + status.groups().failed() != running) {
             String message = "host " + id + " runs " + running + " further groups, but reports " + status;
             world.checks().report(new SafetyViolation("HostCatalog", message));
+        }
+    }
+
+    private void checkRows() {
+        long stale = SharedLogTables.replicaWithStaleRow(folders().open(SimFolders.SHARED_LOG));
+        if (stale != 0) {
+            String message = "the log of host " + id + " lists synced records of replica " + stale + " as unsynced";
+            world.checks().report(new SafetyViolation("SyncedRows", message));
         }
     }
 

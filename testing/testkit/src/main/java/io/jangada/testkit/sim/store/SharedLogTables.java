@@ -5,11 +5,14 @@ import io.jangada.testkit.disk.Sector;
 import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.sim.SimRandom;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32C;
 
 /** Finds the intact tables on the disk of a shared log ({@code docs/internals/formats/shared-log.md}). */
@@ -21,6 +24,8 @@ public final class SharedLogTables {
     static final int TABLE_FLAG = 8192;
     static final int SEQUENCE_AT = 16;
     static final int FLAGS_AT = 52;
+    private static final int DURABLE_AT = 24;
+    private static final int PROMISED_FLAG = 64;
     private static final long COMPLETE = 1;
 
     /** A table with each group that has changed since the record {@code from}, in the blocks between two offsets. */
@@ -61,10 +66,7 @@ public final class SharedLogTables {
 
     /** Erases the last segment between its first table and its latest one. Returns false if it has no two tables. */
     public static boolean eraseBeforeLatest(SimDisk disk) throws IOException {
-        String last = disk.list().stream()
-                .filter(file -> file.endsWith(".log"))
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
+        String last = lastSegment(disk);
         List<Table> tables = new ArrayList<>();
         addTables(disk, last, tables);
         if (tables.size() < 2) {
@@ -74,6 +76,57 @@ public final class SharedLogTables {
         Arrays.fill(bytes, tables.get(0).end(), tables.get(tables.size() - 1).start(), (byte) 0);
         disk.replace(last, bytes);
         return true;
+    }
+
+    /**
+     * Returns a replica that has unsynced records in a table, although an earlier table has synced them; 0 if there is
+     * none. Recovery would take the loss of such records for an interrupted write.
+     */
+    public static long replicaWithStaleRow(SimDisk disk) {
+        SimDisk copy = disk.copy();
+        String last = lastSegment(copy);
+        List<Table> tables = new ArrayList<>();
+        ByteBuffer bytes;
+        try {
+            addTables(copy, last, tables);
+            bytes = ByteBuffer.wrap(copy.contents(last));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Map<Long, Long> synced = new HashMap<>();
+        long previous = 0;
+        for (Table table : tables) {
+            if (bytes.getLong(table.start() + DURABLE_AT) != previous) {
+                synced.clear(); // A restart or damage is between the tables.
+            }
+            previous = table.sequence();
+            ByteBuffer rows = bytes.slice(table.start() + HEADER_BYTES, bytes.getInt(table.start() + 8));
+            while (rows.hasRemaining()) {
+                boolean promised = (number(rows) & PROMISED_FLAG) != 0;
+                long replica = number(rows);
+                Long sequence = number(rows);
+                boolean unsynced = number(rows) > 0;
+                if (sequence.equals(synced.put(replica, sequence)) && unsynced) {
+                    return replica;
+                }
+                for (int left = promised ? 19 : 15; left > 0; left--) {
+                    number(rows);
+                }
+            }
+        }
+        return 0;
+    }
+
+    private static String lastSegment(SimDisk disk) {
+        return disk.list().stream()
+                .filter(file -> file.endsWith(".log"))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private static long number(ByteBuffer row) {
+        byte next = row.get();
+        return next >= 0 ? next : (next & 0x7f) | (number(row) << 7);
     }
 
     private static void addTables(SimDisk disk, String file, List<Table> tables) throws IOException {
