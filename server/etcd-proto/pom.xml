@@ -16,8 +16,10 @@
 
   <dependencies>
     <dependency>
+      <!-- Against protobuf 4, javac adds bridge methods that fail with protobuf 3. The server selects 4 to run. -->
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <version>${protoc.version}</version>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -40,7 +42,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <version>3.10.3</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protoc.version}</protocVersion>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
           </sourceDirectories>

@@ -67,6 +67,11 @@
       <artifactId>grpc-services</artifactId>
     </dependency>
     <dependency>
+      <!-- Direct, so that Maven prefers this version to those of gRPC and jangada-etcd-proto in other projects too. -->
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
     </dependency>
