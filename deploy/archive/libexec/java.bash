@@ -24,7 +24,8 @@ find_java() {
     fail "$java is Java $java_version, but Jangada needs 17 or newer. Set JAVA_HOME to such a Java."
   options=()
   [ "$java_version" -lt 22 ] || options+=(--enable-native-access=ALL-UNNAMED)
-  [ "$java_version" -lt 24 ] || options+=(--sun-misc-unsafe-memory-access=allow)
+  read_user_options
+  [ "$java_version" -lt 24 ] || add_defaults --sun-misc-unsafe-memory-access=allow
 }
 
 # Without a locale, as in most containers, Java uses ASCII and would damage arguments, paths and output.

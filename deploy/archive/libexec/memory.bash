@@ -105,7 +105,12 @@ add_server_options() {
     # Otherwise, one pause cleans an eighth of the old objects, which takes half a second with ten million keys.
     add_defaults -XX:G1MixedGCCountTarget=40
     # G1 keeps its heap up to 60 % full. With the default of 45, it marks a growing store without a break.
-    add_defaults -XX:InitiatingHeapOccupancyPercent=70
+    if ((java_version < 27)); then
+      add_defaults -XX:InitiatingHeapOccupancyPercent=70
+    elif [[ $chosen != *InitiatingHeapOccupancyPercent=* ]]; then
+      # Java 27 has renamed the option, and warns of the old name.
+      add_defaults -XX:G1IHOP=70
+    fi
     # The server requests a collection after a burst, which must not stop it.
     add_defaults -XX:+ExplicitGCInvokesConcurrent
     tune_compiler

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests how the launcher finds the memory of a server and divides it. A script in place of Java prints the options. */
 final class LauncherTest {
     private final Path folder;
+    private int javaVersion = 17;
 
     LauncherTest(@TempDir Path folder) {
         this.folder = folder;
@@ -52,6 +53,30 @@ final class LauncherTest {
     void optionsOfTheUserWin(String variable, String present, String absent) throws IOException {
         write("options", "-XX:+UseParallelGC # -Xmx1m");
         assertThat(options("JANGADA_MEMORY=1g", variable)).contains(present).doesNotContain(absent);
+    }
+
+    /** Java 27 warns of the old name, and earlier versions reject the new one. */
+    @ParameterizedTest
+    @CsvSource({
+        "26, '', -XX:InitiatingHeapOccupancyPercent=70",
+        "27, '', -XX:G1IHOP=70",
+        "27, -XX:G1IHOP=50, ''",
+        "27, -XX:InitiatingHeapOccupancyPercent=50, ''"
+    })
+    void theMarkingThresholdHasTheNameThatJavaExpects(int java, String chosen, String added) throws IOException {
+        javaVersion = java;
+        assertThat(options("JANGADA_MEMORY=1g", "JAVA_TOOL_OPTIONS=" + chosen))
+                .filteredOn(option -> option.matches(".*(IHOP|Occupancy).*"))
+                .isEqualTo(added.lines().toList());
+    }
+
+    @Test
+    void aUserCanDenyUnsafe() throws IOException {
+        javaVersion = 24;
+        String allow = "--sun-misc-unsafe-memory-access=allow";
+        assertThat(options()).contains(allow);
+        assertThat(options("JDK_JAVA_OPTIONS=--sun-misc-unsafe-memory-access=deny"))
+                .doesNotContain(allow);
     }
 
     @ParameterizedTest
@@ -138,7 +163,7 @@ final class LauncherTest {
     }
 
     private ChildProcess.Finished server(String... variables) throws IOException {
-        write("jdk/release", "JAVA_VERSION=\"17\"");
+        write("jdk/release", "JAVA_VERSION=\"" + javaVersion + "\"");
         assertThat(write("jdk/bin/java", "#!/bin/sh\nprintf '%s\\n' \"$@\"")
                         .toFile()
                         .setExecutable(true))
