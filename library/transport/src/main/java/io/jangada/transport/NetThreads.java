@@ -50,9 +50,15 @@ final class NetThreads {
     private final ChannelGroup open;
     private final List<Thread> running = new CopyOnWriteArrayList<>();
 
-    /** Returns whether native epoll is available. */
+    /** Returns whether native epoll is available, and logs the reason if it is not. */
     static boolean epollAvailable() {
-        return NettyLoops.epollAvailable();
+        String problem = NettyLoops.problemOfEpoll();
+        if (problem != null) {
+            LOG.info(
+                    "The transport uses Java's sockets instead of epoll, so it detects dead connections later: {}",
+                    problem);
+        }
+        return problem == null;
     }
 
     NetThreads(NodeId self, int threads, boolean epoll) {

@@ -44,6 +44,11 @@ public final class LogCapture implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void beforeEach(ExtensionContext context) {
+        start();
+    }
+
+    /** Starts to collect, also outside of JUnit. */
+    void start() {
         collector = new Collector();
         errorsExpected = false;
         collector.start();

@@ -9,25 +9,33 @@ import io.netty.util.Version;
 import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Creates event loops with the Netty of the program, which may be 4.1 or 4.2. */
 public final class NettyLoops {
     private NettyLoops() {}
 
     /**
-     * Returns whether native epoll works. The native code needs one version of all its classes, but build tools can
-     * combine our jar of epoll with other jars of the program's Netty.
+     * Returns why native epoll does not work, or null if it does. The native code needs one version of all its classes,
+     * but build tools can combine our jar of epoll with other jars of the program's Netty.
      */
-    public static boolean epollAvailable() {
+    public static @Nullable String problemOfEpoll() {
         try {
             long versions = Stream.of(
                             Epoll.class, FileDescriptor.class, EventLoopGroup.class, ByteBuf.class, NetUtil.class)
                     .map(type -> type.getPackage().getImplementationVersion())
                     .distinct()
                     .count();
-            return versions == 1 && Epoll.isAvailable();
+            if (versions > 1) {
+                return "the jars of Netty have different versions. Import io.netty:netty-bom in your build";
+            }
+            return Epoll.isAvailable()
+                    ? null
+                    : "Netty cannot load its native library (" + Epoll.unavailabilityCause() + "). It needs Linux,"
+                            + " netty-transport-native-epoll, and an executable folder in io.netty.native.workdir";
         } catch (LinkageError excludedOrIncompatible) {
-            return false;
+            return "a jar of Netty is missing or does not fit (" + excludedOrIncompatible
+                    + "). Add netty-transport-native-epoll, and import io.netty:netty-bom in your build";
         }
     }
 
