@@ -31,7 +31,7 @@ export function transferLeadership(member) {
     content: hint('Writes wait for a moment while the leader changes.'),
     verb: 'Transfer leadership',
     action: async () => {
-      await (cluster.leader?.id === cluster.self.id
+      await (cluster.leader?.id === cluster.self?.id
         ? call('transfer', {target: member.id})
         : call('transfer-at-leader?target=' + member.id));
       return `${member.name} is the leader.`;

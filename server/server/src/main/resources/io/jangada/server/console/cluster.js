@@ -1,6 +1,7 @@
 // The view Cluster: the members, their logs and the timeline.
 import {compact, controlNode, downloadBackup, transferLeadership} from './actions.js';
-import {session} from './api.js';
+import {needsLogin, session} from './api.js';
+import {loginPrompt} from './dialog.js';
 import {button, clock, count, h, hint, panel, size, update} from './dom.js';
 import {cluster, clusterEvents, indexPercent} from './members.js';
 
@@ -19,7 +20,8 @@ const PARTS = [
 ];
 
 export function showCluster(view, signal) {
-  const render = () => update(view, cluster.self ? [summary(), archive(), members(), timeline()] : hint('Connecting …'));
+  const render = () => update(view, cluster.self ? [summary(), archive(), members(), timeline()]
+    : cluster.error?.denied && needsLogin() ? loginPrompt('the members') : hint('Connecting …'));
   clusterEvents.addEventListener('change', render, {signal});
   render();
 }
@@ -33,7 +35,8 @@ function summary() {
   return h('dl.figures', null,
     figure('Leader', h('span', {id: 'leader'}, leader?.name ?? (cluster.error ? 'unknown' : 'none'))),
     figure('Term', count(self.state.header.raft_term)),
-    figure('Members up', `${members.filter(m => m.state && !isDown(m)).length} of ${members.length}`),
+    figure('Members up',
+      cluster.error ? 'unknown' : `${members.filter(m => m.state && !isDown(m)).length} of ${members.length}`),
     figure('Revision', count(self.status.header.revision)),
     figure('Store', size(self.status.dbSize)),
     cluster.index && figure(`Index, of ${size(cluster.index.limitBytes)}`,

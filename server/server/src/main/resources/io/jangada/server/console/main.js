@@ -42,8 +42,7 @@ function showState() {
 }
 
 function warning() {
-  if (cluster.error?.denied) return 'Log in to see the current state of the members.';
-  if (cluster.error) return `${cluster.error.message} The page shows the last known state, and keeps trying.`;
+  if (cluster.error && !cluster.error.denied) return `${cluster.error.message} The page shows the last known state, and keeps trying.`;
   if (!cluster.self) return null;
   if (cluster.leader) return indexWarning();
   const voters = cluster.members.filter(member => member.voter).length;

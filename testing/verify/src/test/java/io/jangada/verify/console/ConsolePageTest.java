@@ -24,6 +24,7 @@ import io.jangada.etcd.rpc.TxnRequest;
 import io.jangada.ports.FreePorts;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.verify.process.ChildProcess;
+import io.jangada.verify.process.HealthProbe;
 import io.jangada.verify.process.StartScript;
 import io.jangada.verify.process.Waiting;
 import java.io.IOException;
@@ -93,6 +94,38 @@ class ConsolePageTest {
             logsInWithoutALeader(tab);
             assertThat(tab.errors()).isEmpty();
             staysOutOfFrames(tab);
+        }
+    }
+
+    @Test
+    void theMembersAreNeverShownAsDownIfTheirStateIsUnknown() throws IOException {
+        Path browser = BrowserTab.program();
+        String url = "http://127.0.0.1:" + port;
+        String flags = "server --strict-auth true --data-dir data --listen-client-urls " + url
+                + " --listen-peer-urls http://127.0.0.1:" + (port + 1);
+        String options = "-XX:TieredStopAtLevel=1 -Djangada.password.rounds=5000";
+        try (BrowserTab tab = new BrowserTab(browser, folder)) {
+            try (ChildProcess member = ChildProcess.start(
+                    StartScript.command(flags.split(" ")),
+                    folder,
+                    Map.of("JAVA_HOME", System.getProperty("java.home"), "JANGADA_JAVA_OPTS", options),
+                    folder.resolve("server.log"))) {
+                Waiting.until(
+                        "health", BrowserTab.LIMIT, () -> HealthProbe.isHealthy("127.0.0.1:" + port), member::log);
+                tab.open(url + "/console/");
+                tab.awaitText(".figures", "1 of 1");
+                createUsers();
+                logIn(tab, "reader");
+                tab.awaitText(".figures", "1 of 1");
+                tab.press("header", "Log out");
+                tab.awaitText("body", "Log in to see the");
+                assertThat(tab.text("body")).doesNotContain("of 1", "No answer", url, "There is no leader");
+                logIn(tab, "reader");
+                tab.awaitText(".figures", "1 of 1");
+            }
+            tab.awaitText("#banner", "The page shows the last known state");
+            assertThat(tab.text(".figures")).doesNotContain("of 1");
+            assertThat(tab.errors()).isEmpty();
         }
     }
 
