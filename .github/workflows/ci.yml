@@ -26,7 +26,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run
 
   desktop:
@@ -47,6 +47,8 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      # The launcher builds the program first.
       - run: ${{ matrix.launcher }} --version
-      # The tests of jangada-verify need the tools of Linux.
-      - run: mvn -B --fail-at-end -pl '!:jangada-verify' verify '-Djangada.verify.only.tests=false'
+      # The tests of jangada-verify need the tools of Linux. On Windows, many other tests need WSL too.
+      - if: runner.os != 'Windows'
+        run: mvn -B --fail-at-end -pl '!:jangada-verify' verify '-Djangada.verify.only.tests=false'
