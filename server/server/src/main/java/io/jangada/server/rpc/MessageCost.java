@@ -12,6 +12,9 @@ import io.jangada.kv.model.KvError;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -35,6 +38,16 @@ final class MessageCost {
 
     private static final Status MALFORMED = Status.INTERNAL.withDescription("Invalid protobuf byte sequence");
 
+    private static final int REUSED_BYTES = 64 << 10;
+
+    /** Protobuf would copy each direct buffer to a new array. No parsed message refers to this one. */
+    private static final FastThreadLocal<byte[]> REUSED = new FastThreadLocal<>() {
+        @Override
+        protected byte[] initialValue() {
+            return new byte[REUSED_BYTES];
+        }
+    };
+
     private final CodedInputStream input;
     private final Descriptor root;
     private final Charge charge;
@@ -42,7 +55,10 @@ final class MessageCost {
     private long bytes;
 
     private MessageCost(ByteBuffer message, Descriptor root, Charge charge) {
-        this.input = CodedInputStream.newInstance(message);
+        // The message is not charged yet, so a large one is scanned without a copy.
+        this.input = message.remaining() > REUSED_BYTES
+                ? CodedInputStream.newInstance(new ByteBufInputStream(Unpooled.wrappedBuffer(message)))
+                : inputOf(message);
         this.root = root;
         this.charge = charge;
     }
@@ -68,7 +84,7 @@ final class MessageCost {
 
     /** Parses a request. The parser of the method itself would allow only 50 nested transactions. */
     static <Q> Q parse(MethodDescriptor<Q, ?> method, ByteBuffer message) {
-        CodedInputStream input = CodedInputStream.newInstance(message);
+        CodedInputStream input = inputOf(message);
         input.setRecursionLimit(MAX_LEVELS);
         try {
             Message request = prototypeOf(method).getParserForType().parseFrom(input);
@@ -77,6 +93,16 @@ final class MessageCost {
         } catch (IOException e) {
             throw MALFORMED.asRuntimeException();
         }
+    }
+
+    /** Returns a reader that is valid until this thread calls this method again. */
+    private static CodedInputStream inputOf(ByteBuffer message) {
+        if (message.remaining() > REUSED_BYTES) {
+            return CodedInputStream.newInstance(message);
+        }
+        byte[] copy = REUSED.get();
+        message.get(message.position(), copy, 0, message.remaining());
+        return CodedInputStream.newInstance(copy, 0, message.remaining());
     }
 
     private static <Q> PrototypeMarshaller<Q> marshallerOf(MethodDescriptor<Q, ?> method) {

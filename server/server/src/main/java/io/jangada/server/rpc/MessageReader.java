@@ -55,7 +55,7 @@ abstract class MessageReader<Q> {
     /** Continues a stream whose client can receive again. */
     void resume() {}
 
-    /** Handles a part that is released after this call. Most requests are parsed now, without a copy. */
+    /** Handles a part that is released after this call. Most requests are parsed now, and need no buffer. */
     void read(ByteBuf part) {
         if (keptBytes == 0) {
             bytes = part;

@@ -60,6 +60,14 @@ class RequestCountsTest {
         assertThat(allocatedBytes(() -> kv.put(put))).isBetween(1L, 21_500L);
     }
 
+    /** The value is copied by the parser, to the message, to the command and to the store's request. */
+    @Test
+    void aLargePut() throws Exception {
+        ByteString value = ByteString.copyFrom(new byte[100_000]);
+        PutRequest put = PutRequest.newBuilder().setKey(key(0)).setValue(value).build();
+        assertThat(allocatedBytes(() -> kv.put(put))).isBetween(1L, 460_000L);
+    }
+
     @Test
     void aGet() throws Exception {
         RangeRequest get = RangeRequest.newBuilder().setKey(key(0)).build();

@@ -102,6 +102,7 @@ class RequestLimitsTest {
         "KV/Txn, 0a00, 90000, too many operations in txn request, 1", // Few enough, but their objects exceed the whole
         // budget.
         "KV/Put, 7c, 100, Invalid protobuf byte sequence, 0",
+        "KV/Put, 12ffff7f, 20000, Invalid protobuf byte sequence, 0", // A large message with a truncated value.
         "KV/Txn, 12ffffffff0f, 100, Invalid protobuf byte sequence, 0"
     })
     void fieldsAreCheckedBeforeObjectsAreBuilt(String method, String field, int count, String error, int refusals)

@@ -46,7 +46,7 @@ class JsonRequestsTest {
         List<JsonFormat.Printer> printers = List.of(
                 JsonFormat.printer(),
                 JsonFormat.printer().preservingProtoFieldNames().printingEnumsAsInts(),
-                JsonFormat.printer().includingDefaultValueFields());
+                JsonFormat.printer().alwaysPrintFieldsWithNoPresence());
         List<MethodDescriptor<?, ?>> methods = Stream.of(
                         KVGrpc.getServiceDescriptor(),
                         WatchGrpc.getServiceDescriptor(),
