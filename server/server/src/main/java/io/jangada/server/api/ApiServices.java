@@ -18,6 +18,7 @@ import io.jangada.server.api.call.Refusals;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.measure.CallCounts;
 import io.jangada.server.net.ServerError;
@@ -85,6 +86,7 @@ public final class ApiServices implements GrpcServices.Source {
                 () -> backend.requests().pending()
                                 + backend.readPool().small().getQueue().size()
                         > BUSY_REQUESTS,
+                () -> backend.rebuild().state() == Rebuild.State.CURRENT,
                 GrpcErrors::statusOf,
                 new CallCounts(() -> backend.access().nameOf(Caller.current())));
     }

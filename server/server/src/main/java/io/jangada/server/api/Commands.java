@@ -59,7 +59,9 @@ final class Commands {
         this.timeout = backend.limits().requestTimeout();
         this.maxRequestBytes = backend.limits().maxRequestBytes();
         this.minTtlSeconds = minTtlSeconds(backend.timing());
-        this.renewals = new LeaseRenewals(requests, features, timeout);
+        // etcd ends the renewals of a client that requires a leader only after three election timeouts without one.
+        long renewalNanos = Math.max(timeout.toNanos(), 3 * backend.timing().electionTimeoutMinNanos());
+        this.renewals = new LeaseRenewals(requests, features, Duration.ofNanos(renewalNanos));
     }
 
     /** Returns 1.5 times the longest election timeout, as in etcd, so that leases outlast an election. */

@@ -20,6 +20,7 @@ import java.util.function.Function;
  * @param maxMessageBytes the maximum size of a message
  * @param credentials gets the method of the current call, and fails unless the call is from a user
  * @param busy returns whether so many requests are in progress that connections with many calls must wait
+ * @param hadLeader returns whether this member has caught up with a leader since its start
  * @param errors returns the status for the name of a call and its exception
  * @param counts receives the measurements of the calls
  */
@@ -27,6 +28,7 @@ public record CallRules(
         int maxMessageBytes,
         Function<String, CompletableFuture<?>> credentials,
         BooleanSupplier busy,
+        BooleanSupplier hadLeader,
         BiFunction<String, Throwable, Status> errors,
         CallCounts counts) {
     private static final Set<String> WAITING_METHODS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
@@ -37,6 +39,13 @@ public record CallRules(
     /** Returns the status with which a call ends that failed with an exception. */
     Status statusOf(String call, Throwable failure) {
         return failure instanceof StatusRuntimeException known ? known.getStatus() : errors.apply(call, failure);
+    }
+
+    /** Returns the status for the client of a call that ends with this one. */
+    public Status forClient(IncomingCall call, MethodDescriptor<?, ?> method, Status status) {
+        return status.isOk()
+                ? status
+                : StreamErrors.forClient(method, status, call.requiresLeader() && hadLeader.getAsBoolean());
     }
 
     /** Returns whether clients decide how long a call of this method lasts. */

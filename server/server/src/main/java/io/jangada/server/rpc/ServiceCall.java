@@ -153,9 +153,10 @@ abstract class ServiceCall<Q, A> extends ServerCall<Q, A> implements IncomingCal
         if (ended) {
             return;
         }
-        countEnd(status.getCode());
+        Status sent = rules.forClient(this, getMethodDescriptor(), status);
+        countEnd(sent.getCode());
         reader.close();
-        sendStatus(status);
+        sendStatus(sent);
         ended = true;
         if (service != null && !cancelled) {
             service.onComplete();

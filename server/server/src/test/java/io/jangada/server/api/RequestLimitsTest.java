@@ -209,13 +209,10 @@ class RequestLimitsTest {
         var requests = port.client().build(WatchGrpc.WatchStub.class).watch(responses);
         WatchRequest.Builder create = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFrom(new byte[800_000])));
-        List<String> reasons = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < 2; i++) {
             requests.onNext(create.build());
-            reasons.add(responses.next().getCancelReason());
+            assertThat(responses.next().getCancelReason()).isEmpty();
         }
-        assertThat(reasons).containsExactly("", "", "etcdserver: too many requests");
-        assertThat(budget.refusals(Limit.LASTING_MEMORY)).isOne();
 
         WatchRequest.Builder cancel = WatchRequest.newBuilder();
         cancel.getCancelRequestBuilder().setWatchId(0);
@@ -224,6 +221,10 @@ class RequestLimitsTest {
         requests.onNext(create.build());
         assertThat(responses.next().getCancelReason()).isEmpty();
         assertThat(budget.usedBytes(Use.LASTING)).isBetween(4_800_000L, 4_900_000L);
+
+        requests.onNext(create.build());
+        assertThat(responses.end()).startsWith("UNAVAILABLE").contains("too many requests");
+        assertThat(budget.refusals(Limit.LASTING_MEMORY)).isOne();
     }
 
     @Test

@@ -183,6 +183,7 @@ class UnaryCallTest {
                         1 << 20,
                         CompletableFuture::completedFuture,
                         () -> false,
+                        () -> true,
                         GrpcErrors::statusOf,
                         new CallCounts(() -> "")));
         server = HttpServer.start(

@@ -81,6 +81,7 @@ class CallWindowTest {
                         1_000,
                         CompletableFuture::completedFuture,
                         () -> busy,
+                        () -> true,
                         (call, failure) -> Status.INTERNAL,
                         new CallCounts(() -> "")));
     }

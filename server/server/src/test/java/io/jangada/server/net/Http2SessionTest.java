@@ -162,6 +162,7 @@ class Http2SessionTest {
                         100_000,
                         CompletableFuture::completedFuture,
                         () -> false,
+                        () -> true,
                         (call, failure) -> Status.INTERNAL,
                         new CallCounts(() -> "")));
     }

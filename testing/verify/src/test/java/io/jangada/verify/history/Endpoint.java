@@ -1,5 +1,6 @@
 package io.jangada.verify.history;
 
+import io.grpc.Status;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.WatchEvent;
@@ -35,7 +36,7 @@ interface Endpoint {
         /** The watch has ended because changes before this revision are compacted. */
         void compacted(long compactRevision);
 
-        /** The connection was lost. */
-        void disconnected();
+        /** The member has ended the stream, or the connection was lost. */
+        void disconnected(Status status);
     }
 }

@@ -106,15 +106,19 @@ final class GrpcWatch implements StreamObserver<WatchResponse> {
 
     @Override
     public void onError(Throwable failure) {
-        onCompleted();
+        closed(Status.fromThrowable(failure));
     }
 
     @Override
     public void onCompleted() {
+        closed(Status.OK);
+    }
+
+    private void closed(Status status) {
         time.after(0, () -> {
             if (!ended) {
                 ended = true;
-                receiver.disconnected();
+                receiver.disconnected(status);
             }
         });
     }

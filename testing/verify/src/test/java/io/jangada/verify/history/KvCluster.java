@@ -60,7 +60,9 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
                         Setting.STRICT_AUTH,
                         "" + chance.chance(0.5),
                         Setting.REQUEST_TIMEOUT,
-                        "" + chance.between(2 * millis, 5 * millis),
+                        plan.timing().equals(KvSimulation.LONG_TIMEOUTS)
+                                ? "5000"
+                                : "" + chance.between(2 * millis, 5 * millis),
                         Setting.AUTO_COMPACTION_RETENTION,
                         chance.chance(0.5) ? "0" : chance.between(millis, 5 * millis) + "ms",
                         Setting.QUOTA_BACKEND_BYTES,

@@ -111,9 +111,14 @@ final class KvLoad {
             return "clients wait for responses, or leases have not ended";
         }
         List<KvWatcher> late = watchers.stream()
-                .filter(watcher -> watcher.lastRevision() < finalRevision)
+                .filter(watcher -> watcher.ending().isEmpty() && watcher.lastRevision() < finalRevision)
                 .toList();
         return late.isEmpty() ? "" : late.size() + " watchers have not received revision " + finalRevision;
+    }
+
+    /** Returns a sentence for each watch that an error has ended. */
+    List<String> endedWatches() {
+        return watchers.stream().flatMap(watcher -> watcher.ending().stream()).toList();
     }
 
     /** Returns the observations of all clients. */

@@ -34,6 +34,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.net.Account;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget;
+import io.jangada.server.rpc.CallRules;
 import io.jangada.testkit.sim.LocalNodeProcess;
 import io.jangada.testkit.sim.Machine;
 import io.jangada.testkit.sim.SimProcess;
@@ -55,6 +56,7 @@ final class KvMember implements SimProcess {
     private final KeyValueStore store;
     private final SimProcess process;
     private final ApiServices services;
+    private final CallRules rules;
     private final Account account;
     private final Channel channel = new EmbeddedChannel();
     private final long startNanos;
@@ -86,6 +88,7 @@ final class KvMember implements SimProcess {
         OpenStreams streams = new OpenStreams(backend.watch(), Duration.ofSeconds(1));
         KeyUsage usage = new KeyUsage(backend);
         services = new ApiServices(backend, streams, usage);
+        rules = ApiServices.limits(backend);
         account = requireNonNull(backend.budget().open(InetAddress.getLoopbackAddress(), threads));
         threads.execute(() -> {
             usage.begin(threads);
@@ -163,6 +166,10 @@ final class KvMember implements SimProcess {
 
     PlantedBug bug() {
         return cluster.bug();
+    }
+
+    CallRules rules() {
+        return rules;
     }
 
     KeyValueStore store() {

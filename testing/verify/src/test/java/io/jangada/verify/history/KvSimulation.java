@@ -6,6 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.config.Timing;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Fault;
 import io.jangada.testkit.sim.FaultPlan;
@@ -31,6 +32,12 @@ import org.slf4j.Marker;
  */
 final class KvSimulation implements SimLoad {
     private static final int MAX_TIMEOUTS = 25;
+
+    /** The timing of Kubespray. k3s has the same election timeout. */
+    static final Timing LONG_TIMEOUTS = Timing.ofMillis(250, 5_000, 10_000);
+
+    /** One of this many seeds has the long timeouts. */
+    private static final int LONG_TIMEOUT_SEEDS = 6;
 
     private final KvCluster cluster;
     private final FaultPlan plan;
@@ -93,6 +100,7 @@ final class KvSimulation implements SimLoad {
         }
         History history = load().history();
         List<String> violations = cluster.violations();
+        violations.addAll(load().endedWatches());
         if (report.violation() != null) {
             violations.add(report.violation().getMessage());
         }
@@ -124,24 +132,29 @@ final class KvSimulation implements SimLoad {
                 Activity.RECONFIGURATION,
                 Activity.PIPELINES));
         activities.add(Activity.INCARNATIONS);
+        Timing timing = seed % LONG_TIMEOUT_SEEDS == 0 ? LONG_TIMEOUTS : usual.timing();
+        long scale = timing.electionTimeoutMaxNanos() / usual.timing().electionTimeoutMaxNanos();
         return new FaultPlan(
                 usual.nodes(),
-                usual.timing(),
+                timing,
                 usual.limits(),
                 faults,
                 usual.network(),
                 usual.disk(),
-                usual.faultIntervalNanos(),
-                Math.min(usual.chaosNanos(), MAX_TIMEOUTS * usual.timing().electionTimeoutMaxNanos()),
+                scale * usual.faultIntervalNanos(),
+                scale
+                        * Math.min(
+                                usual.chaosNanos(),
+                                MAX_TIMEOUTS * usual.timing().electionTimeoutMaxNanos()),
                 usual.clockDriftPpm(),
                 usual.clients(),
                 usual.keys(),
-                5 * usual.thinkNanos(),
+                5 * scale * usual.thinkNanos(),
                 usual.maxPayloadBytes(),
                 new Operations(
                         activities,
                         operations.spares(),
-                        operations.intervalNanos(),
+                        scale * operations.intervalNanos(),
                         operations.snapshotEntries(),
                         operations.ballastBytes(),
                         new SnapshotLimits(operations.snapshots().trailingEntries(), 8 << 10, 100 << 20),

@@ -46,13 +46,20 @@ class KvSimulationTest {
         assertThat(firstViolation(PlantedBug.ONE_GRACE)).contains("expired early");
         assertThat(firstViolation(PlantedBug.HASTY_PROGRESS))
                 .containsAnyOf("after a progress notification", "never received");
+        assertThat(firstViolation(PlantedBug.FINAL_STREAM_ERRORS, "NoFinalError: watcher"))
+                .contains("has ended after UNAVAILABLE 'etcdserver: no leader'");
     }
 
     private static String firstViolation(PlantedBug bug) {
+        return firstViolation(bug, "");
+    }
+
+    private static String firstViolation(PlantedBug bug, String start) {
         for (long seed = 1; seed <= 50; seed++) {
-            List<String> violations = KvSimulation.run(seed, bug).violations();
-            if (!violations.isEmpty()) {
-                return violations.get(0);
+            for (String violation : KvSimulation.run(seed, bug).violations()) {
+                if (violation.startsWith(start)) {
+                    return violation;
+                }
             }
         }
         return "no violation";

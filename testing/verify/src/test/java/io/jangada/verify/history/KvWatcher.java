@@ -1,10 +1,13 @@
 package io.jangada.verify.history;
 
+import io.grpc.Status;
 import io.jangada.kv.model.WatchEvent;
 import io.jangada.testkit.sim.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client that watches. From time to time, and after a lost connection, it continues with another member after the
@@ -22,6 +25,8 @@ final class KvWatcher {
     private Runnable close = () -> {};
     /** The number of the current connection. Responses to earlier ones are ignored. */
     private long connection;
+
+    private @Nullable String ending;
 
     /**
      * Creates a watcher.
@@ -55,6 +60,11 @@ final class KvWatcher {
         }
     }
 
+    /** Returns the violation if a {@linkplain FinalErrors final error} has ended the watch, as in etcd's clients. */
+    Optional<String> ending() {
+        return Optional.ofNullable(ending);
+    }
+
     List<WatchRecord> records() {
         return records;
     }
@@ -70,6 +80,9 @@ final class KvWatcher {
 
     /** Continues with another member. */
     void reconnect() {
+        if (ending != null) {
+            return;
+        }
         close.run();
         long mine = ++connection;
         Endpoint member = members.get();
@@ -144,7 +157,12 @@ final class KvWatcher {
         }
 
         @Override
-        public void disconnected() {
+        public void disconnected(Status status) {
+            if (mine == connection && FinalErrors.isFinal(status)) {
+                ending = "NoFinalError: " + name + " has ended after " + status.getCode() + " '"
+                        + status.getDescription() + "' from " + member + ", at " + time.now() / 1_000_000 + " ms";
+                stop();
+            }
             reconnectAfter(connectionNanos / 100, mine);
         }
     }

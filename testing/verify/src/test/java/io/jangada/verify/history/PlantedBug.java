@@ -1,6 +1,7 @@
 package io.jangada.verify.history;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.Status;
 import io.jangada.api.NodeStatus;
 import io.jangada.core.RaftStatus;
 import io.jangada.etcd.rpc.WatchResponse;
@@ -13,7 +14,13 @@ enum PlantedBug {
     /** Progress notifications do not wait for the next change. */
     HASTY_PROGRESS,
     /** The jobs see no change of the term, so only the first election of a process gives leases their grace. */
-    ONE_GRACE;
+    ONE_GRACE,
+    /** A stream gets the error of its service unchanged, so also "no leader" although it requires none. */
+    FINAL_STREAM_ERRORS;
+
+    Status change(Status ofService, Status forClient) {
+        return this == FINAL_STREAM_ERRORS ? ofService : forClient;
+    }
 
     MessageLite change(MessageLite response) {
         if (this == HASTY_PROGRESS && response instanceof WatchResponse progress && progress.getWatchId() < 0) {

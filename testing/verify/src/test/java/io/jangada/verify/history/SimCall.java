@@ -128,7 +128,7 @@ final class SimCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
     public void close(Status status, Metadata trailers) {
         if (!closed) {
             closed = true;
-            end.accept(status);
+            end.accept(member.bug().change(status, member.rules().forClient(this, getMethodDescriptor(), status)));
             if (service != null) {
                 service.onComplete();
             }

@@ -8,6 +8,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.jangada.etcd.rpc.LeaseGrpc;
 import org.jspecify.annotations.Nullable;
 
 /** The connection of a client to a simulated member. Messages arrive in order, after random delays. */
@@ -62,6 +63,9 @@ final class SimConnection extends Channel {
                 boolean unexpected =
                         status.getCode() == Status.Code.INTERNAL || status.getCode() == Status.Code.DATA_LOSS;
                 cluster.require(!unexpected, "NoFailure", () -> method.getFullMethodName() + " ends with " + status);
+                if (method.equals(LeaseGrpc.getLeaseKeepAliveMethod()) && !status.isOk()) {
+                    cluster.require(!FinalErrors.isFinal(status), "NoFinalError", () -> "renewals end with " + status);
+                }
                 toClientNanos = deliver(toClientNanos, () -> client.onClose(status, new Metadata()));
             }
 
