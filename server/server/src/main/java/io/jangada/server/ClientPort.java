@@ -5,6 +5,7 @@ import io.jangada.server.api.KeyUsage;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.OpenStreams;
 import io.jangada.server.auth.NameCheck;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.Setting;
@@ -14,6 +15,7 @@ import io.jangada.server.console.WebConsole;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientEventLoops;
 import io.jangada.server.net.ClientTls;
+import io.jangada.server.net.ConnectionGate;
 import io.jangada.server.net.HttpAddress;
 import io.jangada.server.net.HttpServer;
 import io.jangada.server.net.Routes;
@@ -85,7 +87,10 @@ public final class ClientPort implements AutoCloseable {
                 ServerActivity.begin(backend, services.limits().counts(), expiries(tls, peerTls));
         WebConsole console = consoles.apply(activity);
         ClientRoutes routes = new ClientRoutes(backend, services, activity, console, urls.jsonApi());
-        ClientPort port = listen(urls, tls, routes, backend.budget(), new Calls(services, streams, activity, console));
+        ConnectionGate gate = new ConnectionGate(gateFor(backend.rebuild().state()));
+        Calls calls = new Calls(services, streams, activity, console);
+        ClientPort port = listen(urls, tls, routes, backend.budget(), gate, calls);
+        backend.rebuild().follow(port.timer(), state -> gate.set(gateFor(state)));
         usage.begin(port.timer());
         if (console != null) {
             console.record(port.timer());
@@ -93,10 +98,24 @@ public final class ClientPort implements AutoCloseable {
         return port;
     }
 
-    /** Listens as {@link #open} does, but rejects all calls with this error. */
+    private static ConnectionGate.State gateFor(Rebuild.State store) {
+        return switch (store) {
+            case REBUILDING -> ConnectionGate.State.CLOSED;
+            case ISOLATED -> ConnectionGate.State.OPEN;
+            case CURRENT -> ConnectionGate.State.ALWAYS_OPEN;
+        };
+    }
+
+    /** Listens as {@link #open} does, but with a closed gate. Calls that pass it are rejected with this error. */
     static ClientPort openUnavailable(ServerError reason, ClientListeners urls, TlsSettings tlsSettings) {
+        ConnectionGate gate = new ConnectionGate(ConnectionGate.State.CLOSED);
         return listen(
-                urls, tlsFor(urls, tlsSettings), new UnavailableRoutes(reason), ClientBudget.ofThisMachine(), null);
+                urls,
+                tlsFor(urls, tlsSettings),
+                new UnavailableRoutes(reason),
+                ClientBudget.ofThisMachine(),
+                gate,
+                null);
     }
 
     static @Nullable ClientTls tlsFor(ClientListeners listeners, TlsSettings settings) {
@@ -107,7 +126,12 @@ public final class ClientPort implements AutoCloseable {
     }
 
     private static ClientPort listen(
-            ClientListeners urls, @Nullable ClientTls tls, Routes routes, ClientBudget budget, @Nullable Calls calls) {
+            ClientListeners urls,
+            @Nullable ClientTls tls,
+            Routes routes,
+            ClientBudget budget,
+            ConnectionGate gate,
+            @Nullable Calls calls) {
         List<HttpAddress> addresses = new ArrayList<>();
         urls.bySetting().forEach((setting, ofSetting) -> {
             for (HttpUrl url : ofSetting) {
@@ -122,7 +146,7 @@ public final class ClientPort implements AutoCloseable {
         });
         EventLoopGroup eventLoops = new ClientEventLoops(eventLoopCount(), "jangada-client");
         try {
-            HttpServer server = HttpServer.start(eventLoops, addresses, routes, budget);
+            HttpServer server = HttpServer.start(eventLoops, addresses, routes, budget, gate);
             return new ClientPort(server, eventLoops, calls, tls);
         } catch (Throwable e) {
             eventLoops.shutdownGracefully();

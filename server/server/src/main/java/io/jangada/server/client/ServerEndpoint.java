@@ -14,6 +14,7 @@ import io.jangada.etcd.rpc.ClusterGrpc;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.net.ConnectionGate;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -150,6 +151,7 @@ public final class ServerEndpoint {
         requireKnownHost();
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target())
                 .maxInboundMessageSize(Integer.MAX_VALUE)
+                .maxInboundMetadataSize(ConnectionGate.DIRECT_HEADER_BYTES)
                 .disableRetry();
         return trust == null ? builder.usePlaintext() : builder.sslContext(trust.context());
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -36,12 +37,12 @@ public final class Rebuild {
 
     private final LongConsumer saveIndex;
     private final long isolatedAtNanos;
+    private final CompletableFuture<State> current = new CompletableFuture<>();
 
     /** The last entry of the last run. Later ones come from a leader. */
     private final long ownIndex;
 
     private volatile long neededIndex;
-    private volatile boolean current;
     private volatile boolean awaitsComparison;
 
     /**
@@ -87,12 +88,12 @@ public final class Rebuild {
         if (neededIndex == FROM_LEADER) {
             saveIndex.accept(index);
         }
-        current = true;
+        current.complete(State.CURRENT);
         requests.watch().changed();
     }
 
     public State state() {
-        if (current) {
+        if (current.isDone()) {
             return State.CURRENT;
         }
         NodeStatus status = node.status();
@@ -103,6 +104,13 @@ public final class Rebuild {
                 && raft.commitIndex() <= ownIndex
                 && requests.clock().nanoTime() - isolatedAtNanos >= 0;
         return hasData && isolated ? State.ISOLATED : State.REBUILDING;
+    }
+
+    /** Passes the state to the listener repeatedly, and {@link State#CURRENT} at once. Calls can overlap. */
+    public void follow(ScheduledExecutorService timer, Consumer<State> listener) {
+        Future<?> checks = timer.scheduleWithFixedDelay(
+                () -> listener.accept(state()), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        current.thenAccept(listener.andThen(state -> checks.cancel(false)));
     }
 
     public boolean mayAnswer() {

@@ -60,6 +60,16 @@ public final class HttpServer implements AutoCloseable {
      */
     public static HttpServer start(
             EventLoopGroup eventLoops, List<HttpAddress> addresses, Routes routes, ClientBudget budget) {
+        return start(eventLoops, addresses, routes, budget, new ConnectionGate(ConnectionGate.State.ALWAYS_OPEN));
+    }
+
+    /** Starts to listen. Clients of HTTP/2 must pass the gate. */
+    public static HttpServer start(
+            EventLoopGroup eventLoops,
+            List<HttpAddress> addresses,
+            Routes routes,
+            ClientBudget budget,
+            ConnectionGate gate) {
         HttpServer server = new HttpServer();
         budget.tickWith(tick -> runAfter(ClientBudget.TICK_MILLIS, eventLoops.iterator(), tick));
         eventLoops.scheduleWithFixedDelay(budget::countSecond, 1, 1, TimeUnit.SECONDS);
@@ -73,7 +83,7 @@ public final class HttpServer implements AutoCloseable {
             for (HttpAddress address : addresses) {
                 ServerBootstrap own = bootstrap
                         .clone()
-                        .childHandler(server.new Connecting(address, routes.within(address.scope()), budget));
+                        .childHandler(server.new Connecting(address, routes.within(address.scope()), budget, gate));
                 server.listening.add(bind(own, eventLoops, address.address())
                         .syncUninterruptibly()
                         .channel());
@@ -115,8 +125,10 @@ public final class HttpServer implements AutoCloseable {
         private final HttpAddress address;
         private final Routes routes;
         private final ClientBudget budget;
+        private final ConnectionGate gate;
 
-        Connecting(HttpAddress address, Routes routes, ClientBudget budget) {
+        Connecting(HttpAddress address, Routes routes, ClientBudget budget, ConnectionGate gate) {
+            this.gate = gate;
             this.address = address;
             this.routes = routes;
             this.budget = budget;
@@ -146,7 +158,7 @@ public final class HttpServer implements AutoCloseable {
                 channel.pipeline().addLast(new PlainTextAnswer());
                 tls.accept(channel.pipeline());
             }
-            channel.pipeline().addLast(client.input(), new ProtocolDetector(client, address.maxStreams()));
+            channel.pipeline().addLast(client.input(), new ProtocolDetector(client, address.maxStreams(), gate));
         }
     }
 

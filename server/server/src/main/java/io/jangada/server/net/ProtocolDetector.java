@@ -1,5 +1,7 @@
 package io.jangada.server.net;
 
+import io.jangada.server.net.ConnectionGate.Client;
+import io.jangada.server.net.ConnectionGate.State;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -7,18 +9,23 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Selects the version of HTTP by the first bytes of a connection. */
+/** Selects the version of HTTP by the first bytes of a connection. HTTP/2 must pass the {@link ConnectionGate}. */
 final class ProtocolDetector extends ByteToMessageDecoder {
     /** Each HTTP/2 connection begins with these bytes, which no request of HTTP/1.1 does. */
     private static final byte[] HTTP2 = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
     private final ConnectionParts connection;
     private final int maxStreams;
+    private final ConnectionGate gate;
+    private @Nullable Http2Session session;
+    private boolean followsGate;
 
-    ProtocolDetector(ConnectionParts connection, int maxStreams) {
+    ProtocolDetector(ConnectionParts connection, int maxStreams, ConnectionGate gate) {
         this.maxStreams = maxStreams;
         this.connection = connection;
+        this.gate = gate;
     }
 
     @Override
@@ -32,15 +39,43 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                 return;
             }
         }
-        if (count == HTTP2.length) {
-            context.pipeline().replace(this, "session", Http2Session.create(connection, maxStreams));
+        if (count < HTTP2.length) {
+            return;
+        }
+        Client client = gate.state() == State.ALWAYS_OPEN ? Client.DIRECT : ConnectionGate.clientOf(bytes);
+        if (client == Client.DIRECT) {
+            beginHttp2(context);
+        } else if (client == Client.WAITING && !followsGate) {
+            followsGate = true;
+            connection.input().expectHttp2();
+            connection.input().endTimeLimit();
+            gate.onChange(context.channel(), () -> followGate(context));
+            followGate(context);
         }
     }
 
-    /** Closes connections on which the client has sent nothing, or too little. */
+    private void followGate(ChannelHandlerContext context) {
+        if (gate.state() != State.CLOSED) {
+            beginHttp2(context);
+        } else if (session != null) {
+            session.drain();
+        }
+    }
+
+    private void beginHttp2(ChannelHandlerContext context) {
+        if (session == null && context.channel().isActive()) {
+            session = Http2Session.create(connection, maxStreams);
+            context.pipeline().replace(this, "session", session);
+        }
+    }
+
+    /**
+     * Closes connections on which the client has sent nothing, or too little. A client at the gate stays, because it
+     * would pause before its next attempt.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-        if (event instanceof IdleStateEvent || event instanceof ChannelInputShutdownEvent) {
+        if ((event instanceof IdleStateEvent && !followsGate) || event instanceof ChannelInputShutdownEvent) {
             context.close();
         } else {
             super.userEventTriggered(context, event);

@@ -3,6 +3,7 @@ package io.jangada.verify.process;
 import io.grpc.StatusRuntimeException;
 import io.jangada.etcd.rpc.StatusResponse;
 import io.jangada.ports.FreePorts;
+import io.jangada.testkit.net.Direction;
 import io.jangada.testkit.net.FaultProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -289,6 +290,15 @@ public final class RealCluster implements KvTarget {
         for (int other = 0; other < nodes.size(); other++) {
             if (other != node) {
                 link(links, other, node).hold();
+            }
+        }
+    }
+
+    /** Delays all messages from other nodes to a node, until {@link #heal}. */
+    public void delayIncoming(int node, Duration delay) {
+        for (int other = 0; other < nodes.size(); other++) {
+            if (other != node) {
+                link(links, other, node).delay(Direction.CLIENT_TO_SERVER, delay);
             }
         }
     }
