@@ -37,6 +37,7 @@ import io.jangada.server.net.ClientTls;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.PortCheck;
 import io.jangada.server.net.ServerError;
+import io.jangada.server.observe.FinalStop;
 import io.jangada.server.observe.StatusLog;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.tls.TlsSetup;
@@ -67,8 +68,8 @@ public final class JangadaServer implements AutoCloseable {
     private final ServerEvents events;
     private final ServerData data;
     private final DamageRepair repair;
+    private final FinalStop finalStop;
     private final Deque<Part> parts = new ArrayDeque<>();
-    private final AtomicBoolean disowned = new AtomicBoolean();
     private final AtomicBoolean served = new AtomicBoolean();
     private volatile ClientBudget budget = ClientBudget.ofThisMachine();
     private @Nullable NodeFactory nodes;
@@ -82,6 +83,7 @@ public final class JangadaServer implements AutoCloseable {
         this.config = config;
         this.events = events;
         this.data = data;
+        this.finalStop = new FinalStop(config, events);
         this.repair = new DamageRepair(this, data);
     }
 
@@ -114,11 +116,15 @@ public final class JangadaServer implements AutoCloseable {
             return this;
         } catch (Throwable e) {
             close();
-            if (e instanceof StartException refused) {
-                throw refused;
-            }
-            throw StartException.of("cannot start member " + config.name() + " (data folder " + data.place() + ")", e);
+            throw explained("cannot start member ", e);
         }
+    }
+
+    private StartException explained(String what, Throwable failure) {
+        return finalStop.withAdvice(
+                failure instanceof StartException refused
+                        ? refused
+                        : StartException.of(what + config.name() + " (data folder " + data.place() + ")", failure));
     }
 
     /** A first start that fails must not fix the name and the members, because the next attempt may change them. */
@@ -141,7 +147,7 @@ public final class JangadaServer implements AutoCloseable {
     private static void checkPorts(List<HttpUrl> urls, String option) {
         for (HttpUrl url : urls) {
             PortCheck.problem(url, option).ifPresent(problem -> {
-                throw new StartException(problem);
+                throw StartException.passing(problem);
             });
         }
     }
@@ -170,7 +176,7 @@ public final class JangadaServer implements AutoCloseable {
     }
 
     private NodeFactory.Started startNode() throws IOException {
-        NodeFactory.Started started = requireNonNull(nodes).start(this::disowned);
+        NodeFactory.Started started = requireNonNull(nodes).start(why -> finalStop.disowned());
         opened("store", started.store());
         if (started.recording() != null) {
             opened("buffer of the archive", started.recording());
@@ -195,7 +201,7 @@ public final class JangadaServer implements AutoCloseable {
                 .map(url -> url.port() == 0 ? new HttpUrl(url.secure(), url.host(), port.number()) : url)
                 .toList();
         LOG.info("listening for clients on {}; client URLs in member lists: {}", config.listenClientUrls(), clientUrls);
-        new RemovalWatch(backend.node(), backend.clusterView().self(), events, port.timer()).begin();
+        new RemovalWatch(backend.node(), finalStop::removed, port.timer()).begin();
         new ServerJobs(backend, config, port::timer).begin(clientUrls, port::endStreams, () -> {
             LOG.info("ready to serve client requests");
             if (!served.getAndSet(true)) {
@@ -227,7 +233,7 @@ public final class JangadaServer implements AutoCloseable {
             // The tokens and logins of the closed parts are still charged to the previous budget.
             budget = ClientBudget.ofThisMachine();
             Backend backend = backend(startNode());
-            new RemovalWatch(backend.node(), backend.clusterView().self(), events, port.timer()).begin();
+            new RemovalWatch(backend.node(), finalStop::removed, port.timer()).begin();
             return backend;
         } finally {
             opened(CLIENT_PORT, port);
@@ -245,13 +251,14 @@ public final class JangadaServer implements AutoCloseable {
 
     /** Stops the server, because its store cannot be repaired. */
     void failRepair(Throwable cause) {
-        if (cause instanceof StartException) {
-            LOG.error("member {} stops: {}", config.name(), cause.getMessage());
-        } else {
+        StartException failure = explained("cannot repair the store of ", cause);
+        if (failure.isPassing()) {
             LOG.error("member {} stops: it cannot repair its store. Fix the cause, and start it", config.name(), cause);
+        } else {
+            LOG.error("member {} stops: {}", config.name(), failure.getMessage());
         }
         close();
-        events.failed(cause);
+        events.failed(failure.isPassing() ? cause : failure);
     }
 
     private void warnOfPlainText() {
@@ -288,20 +295,6 @@ public final class JangadaServer implements AutoCloseable {
         return urls.stream().filter(url -> !url.secure() && !url.isLoopback()).toList();
     }
 
-    private void disowned(String why) {
-        if (!disowned.getAndSet(true)) {
-            LOG.error(
-                    "member {} stops: the other members reject it, because its data folder {} is not the one that it"
-                            + " had before. The disk was erased or replaced, so votes and entries of this member are"
-                            + " lost. {}. ({})",
-                    config.name(),
-                    data.place(),
-                    StatusLog.adviceAfterErasure(config),
-                    why);
-            events.removed();
-        }
-    }
-
     /** Returns the port for clients; one of them if the server listens on several. */
     public int clientPort() {
         return clientPort;
@@ -317,7 +310,7 @@ public final class JangadaServer implements AutoCloseable {
         Identity identity = requireNonNull(nodes).identity();
         ClusterView clusterView = new ClusterView(
                 identity.cluster(), identity.self(), () -> node.status().raft().membership());
-        node.onStatusChange(new StatusLog(config, clusterView, events)::changed);
+        node.onStatusChange(new StatusLog(config, clusterView, events, finalStop)::changed);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests =
                 new ClusterRequests<>(node, watch, config.limits().maxPendingRequests(), Clock.SYSTEM);

@@ -1,6 +1,7 @@
 <configuration>
   <!-- One line for each event, to stderr. Server processes set jangada.log.level to INFO; client commands stay quiet. -->
   <conversionRule conversionWord="safeMessage" class="io.jangada.server.observe.SafeMessage"/>
+  <turboFilter class="io.jangada.server.observe.LibraryAdvice"/>
   <turboFilter class="io.jangada.server.observe.RepetitionLimit"/>
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

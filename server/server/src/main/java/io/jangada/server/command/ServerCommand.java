@@ -1,6 +1,7 @@
 package io.jangada.server.command;
 
 import io.jangada.server.config.Setting;
+import io.jangada.server.config.StartException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.concurrent.Callable;
@@ -39,6 +40,12 @@ public final class ServerCommand implements Callable<Integer> {
             description = "Stop when standard input ends, so that the server does not outlive its parent process.")
     private boolean exitWithParent;
 
+    @Option(
+            names = "--retry-exit-code",
+            paramLabel = "CODE",
+            description = "Exit with this code instead of 5 if a later start can succeed, as when a port is busy.")
+    private int retryExitCode = ExitCode.CANNOT_START;
+
     @Option(names = "--report-events", hidden = true, description = "Print events for the parent on standard output.")
     private boolean reportEvents;
 
@@ -54,8 +61,13 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return ServerProcess.configure(file, SettingFlags.of(spec.commandLine()), System.getenv())
-                .withParent(exitWithParent, reportEvents)
-                .run(() -> {});
+        try {
+            return ServerProcess.configure(file, SettingFlags.of(spec.commandLine()), System.getenv())
+                    .withParent(exitWithParent, reportEvents)
+                    .run(() -> {});
+        } catch (StartException e) {
+            int exitCode = CommandRunner.report(e, spec.commandLine());
+            return e.isPassing() ? retryExitCode : exitCode;
+        }
     }
 }

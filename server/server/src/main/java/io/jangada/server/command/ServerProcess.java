@@ -8,6 +8,7 @@ import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Settings;
+import io.jangada.server.config.StartException;
 import io.jangada.server.observe.ProcessLog;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -134,7 +135,10 @@ public final class ServerProcess {
 
         @Override
         public void failed(Throwable cause) {
-            exit.request(ExitCode.NODE_FAILED);
+            exit.request(
+                    cause instanceof StartException refused && !refused.isPassing()
+                            ? ExitCode.CANNOT_START
+                            : ExitCode.NODE_FAILED);
         }
     }
 }

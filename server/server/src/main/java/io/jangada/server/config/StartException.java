@@ -1,6 +1,12 @@
 package io.jangada.server.config;
 
 import io.jangada.api.internal.FileErrors;
+import io.jangada.kv.engine.DamagedStoreException;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.storage.CorruptLogException;
+import io.jangada.storage.CorruptSnapshotException;
+import io.jangada.storage.StorageRefusedException;
+import java.io.IOException;
 import java.util.List;
 
 /** Thrown if the server cannot start. The message says why and what to do. */
@@ -8,6 +14,7 @@ public final class StartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String[] lines;
+    private final boolean passing;
 
     public StartException(String message) {
         this(List.of(message));
@@ -17,12 +24,44 @@ public final class StartException extends RuntimeException {
     public StartException(String message, Throwable cause) {
         super(FileErrors.explained(message, cause), cause);
         this.lines = new String[] {String.valueOf(getMessage())};
+        this.passing = isOfEnvironment(cause);
     }
 
     /** Creates an exception whose message has several lines. */
     public StartException(List<String> lines) {
+        this(lines, false);
+    }
+
+    private StartException(List<String> lines, boolean passing) {
         super(String.join("\n", lines));
         this.lines = lines.toArray(String[]::new);
+        this.passing = passing;
+    }
+
+    /** Returns an exception for a cause outside this server, such as a busy port. */
+    public static StartException passing(String message) {
+        return new StartException(List.of(message), true);
+    }
+
+    /** Returns whether a later start can succeed with the same settings, data and installation. */
+    public boolean isPassing() {
+        return passing;
+    }
+
+    private static boolean isOfEnvironment(Throwable failure) {
+        boolean outside = false;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof StorageRefusedException
+                    || cause instanceof CorruptLogException
+                    || cause instanceof CorruptSnapshotException
+                    || cause instanceof DamagedStoreException) {
+                return false;
+            }
+            outside |= cause instanceof IOException
+                    || cause instanceof EngineException
+                    || cause instanceof OutOfMemoryError;
+        }
+        return outside;
     }
 
     /** Returns the lines of the message. A line break in one of them comes from a value, and must be escaped. */

@@ -74,7 +74,7 @@ final class ClusterJoin {
             identity = askPeerPorts(peers);
         }
         if (identity == null) {
-            throw new StartException("cannot join the cluster: no member has answered ("
+            throw StartException.passing("cannot join the cluster: no member has answered ("
                     + problems.entrySet().stream()
                             .map(problem -> problem.getKey() + ": " + problem.getValue())
                             .collect(Collectors.joining("; "))
@@ -168,7 +168,7 @@ final class ClusterJoin {
         Listed self = members.stream()
                 .filter(member -> member.peerUrls().stream().anyMatch(own::hasAddressOf))
                 .reduce((one, other) -> one.mayHaveVoted() ? other : one)
-                .orElseThrow(() -> new StartException("the cluster has no member with the peer URL " + own
+                .orElseThrow(() -> StartException.passing("the cluster has no member with the peer URL " + own
                         + " (--initial-advertise-peer-urls or --listen-peer-urls). Add it first: jangada member add "
                         + config.name() + " --peer-url " + own));
         if (!self.name().isEmpty() && !self.name().equals(config.name())) {

@@ -1,6 +1,7 @@
 package io.jangada.server.data;
 
 import io.jangada.api.internal.FolderTree;
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.kv.engine.DamagedStoreException;
 import io.jangada.kv.engine.StoreDamage;
 import io.jangada.server.config.StartException;
@@ -32,9 +33,8 @@ final class DamagedStores {
                 .count();
         if (recent >= MAX_PER_HOUR) {
             throw new StartException(damage.getMessage() + ". The store was already repaired " + recent
-                    + " times in the last hour, so the disk is probably failing. Replace the disk, and then this member"
-                    + " (jangada member replace). To allow another repair, delete the folders " + folder.resolve(PREFIX)
-                    + "*");
+                    + " times in the last hour, so the disk is probably failing. Replace the disk. Then "
+                    + GroupErrors.replaceMember());
         }
         Path aside = StoreDamage.setAside(folder);
         Files.setLastModifiedTime(aside, FileTime.fromMillis(now));

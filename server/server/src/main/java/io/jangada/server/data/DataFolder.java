@@ -56,7 +56,7 @@ final class DataFolder implements AutoCloseable {
             PrivateFiles.restrictFolder(path, name -> name.matches(OWN_NAMES));
             return new DataFolder(path, lock);
         } catch (FolderLock.HeldException e) {
-            throw new StartException("the data folder " + path
+            throw StartException.passing("the data folder " + path
                     + " (--data-dir) is in use by another server. Stop that server, or choose another folder");
         } catch (IOException e) {
             throw new StartException("cannot use the data folder " + path + " (--data-dir): " + e, e);

@@ -32,7 +32,13 @@ final class FirstStart {
      */
     static Identity identity(ServerConfig config, DataFolder folder, @Nullable PeerTls tls) throws IOException {
         IdentityFile file = new IdentityFile(folder.path());
-        Optional<Identity> known = file.read();
+        Optional<Identity> known;
+        try {
+            known = file.read();
+        } catch (IOException e) {
+            // The access to the folder is checked, so the content is the cause, and a restart cannot help.
+            throw new StartException("cannot start member " + config.name() + ": " + e.getMessage());
+        }
         if (known.isPresent()) {
             requireSame(config, known.get());
             warnOfOtherMembers(config, known.get());

@@ -2,6 +2,7 @@ package io.jangada.server.data;
 
 import io.jangada.api.ClusterId;
 import io.jangada.api.internal.DurableFiles;
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
@@ -70,8 +71,8 @@ public final class IdentityFile {
                             : MembershipCodec.decode(HexFormat.of().parseHex(membership))));
         } catch (IllegalArgumentException e) {
             throw new IOException(
-                    "the file " + file + " is damaged (" + e.getMessage()
-                            + "). Restore it, or remove this member and add a new one",
+                    "the file " + file + " is damaged (" + e.getMessage() + "). To continue, "
+                            + GroupErrors.replaceMember(),
                     e);
         }
     }
@@ -94,7 +95,7 @@ public final class IdentityFile {
             String expected = CHECKSUM + checksum(content, sum);
             if (!stored.equals(expected)) {
                 throw new IOException("the file " + file + " is damaged: its last line is '" + stored
-                        + "', but should be '" + expected + "'. Restore it, or remove this member and add a new one");
+                        + "', but should be '" + expected + "'. To continue, " + GroupErrors.replaceMember());
             }
         }
         return new String(content, StandardCharsets.UTF_8).lines().toList();

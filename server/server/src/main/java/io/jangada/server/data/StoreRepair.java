@@ -93,7 +93,7 @@ final class StoreRepair {
                 damage.getMessage()
                         + ". It cannot be rebuilt: this member has no intact snapshot and log, and no other member has"
                         + " the data. Nothing was changed. Restore a backup into an empty folder (jangada snapshot"
-                        + " restore), or repair the disk and restore the damaged files",
+                        + " restore)",
                 damage);
     }
 

@@ -16,19 +16,21 @@ public final class StatusLog {
     private final ServerConfig config;
     private final ClusterView clusterView;
     private final ServerEvents events;
+    private final FinalStop finalStop;
     private NodeId leader = NodeId.NONE;
     private long term = -1;
     private boolean failed;
     private boolean rejected;
 
-    public StatusLog(ServerConfig config, ClusterView clusterView, ServerEvents events) {
+    public StatusLog(ServerConfig config, ClusterView clusterView, ServerEvents events, FinalStop finalStop) {
         this.config = config;
         this.clusterView = clusterView;
         this.events = events;
+        this.finalStop = finalStop;
     }
 
     /** Returns the steps with which a server that has lost its data folder becomes a member again. */
-    public static String adviceAfterErasure(ServerConfig config) {
+    private String adviceAfterErasure() {
         String member = config.name() + " --peer-url " + config.advertisePeerUrl();
         return "To join again, stop this server, delete the folder, run 'jangada member replace " + config.name() + " "
                 + member + "', and start the server as that command prints. If the cluster has no member "
@@ -60,13 +62,13 @@ public final class StatusLog {
 
     /** The server continues to run: after a restart, it could found a cluster while that peer is unreachable. */
     private void reportRejection(NodeId peer) {
-        if (!rejected && !peer.isNone()) {
+        if (!rejected && !peer.isNone() && !finalStop.isReported()) {
             LOG.error(
                     "this member does not start a new cluster: its data folder is empty, but {} belongs to an existing"
                             + " cluster that does not know this folder. {}. If that cluster is unrelated, correct"
                             + " --initial-cluster and use an empty folder",
                     clusterView.nameOf(peer),
-                    adviceAfterErasure(config));
+                    adviceAfterErasure());
         }
         rejected = !peer.isNone();
     }
@@ -79,6 +81,10 @@ public final class StatusLog {
         failed = true;
         Throwable failure = status.failure();
         Throwable cause = failure == null ? new IllegalStateException("no cause was given") : failure;
+        if (FinalStop.isFinal(cause)) {
+            finalStop.nodeFailed(cause);
+            return;
+        }
         LOG.error(
                 "this node has FAILED and stopped; the other members continue without it. Fix the cause below,"
                         + " such as a full or broken disk. Then start this server again: it continues with the data on"

@@ -53,7 +53,7 @@ class DamagedStoresTest {
             startAndFindDamage();
         }
 
-        assertThatThrownBy(this::startAndFindDamage).hasMessageContainingAll("Replace the disk", "delete the folders");
+        assertThatThrownBy(this::startAndFindDamage).hasMessageContaining("Replace the disk");
         assertThat(kept()).hasSize(3);
 
         for (Path store : kept()) {
