@@ -23,10 +23,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the leases of many clients with few commands. Renewals that arrive while a command is in progress share the
- * next one. Thread-safe.
+ * Renews the leases of many clients with few commands. Renewals that arrive together share a command, and so do those
+ * that arrive while {@link #MAX_COMMANDS} are in flight. Thread-safe.
  */
 final class LeaseRenewals {
+    static final int MAX_COMMANDS = 4;
+
     private static final int MAX_PER_COMMAND = 10_000;
 
     /**
@@ -44,7 +46,8 @@ final class LeaseRenewals {
     /** The renewals of the next commands, by the ID of their lease. */
     private final Deque<Map<Long, CompletableFuture<Renewal>>> waiting = new ArrayDeque<>();
 
-    private boolean busy;
+    /** The commands that are in flight or about to be sent. Each is followed by the next one that waits. */
+    private int commands;
 
     LeaseRenewals(ClusterRequests<KvResponse> requests, FeatureWait features, Duration timeout) {
         this.requests = requests;
@@ -63,14 +66,15 @@ final class LeaseRenewals {
     CompletableFuture<Renewal> renew(long id, ScheduledExecutorService timer) {
         CompletableFuture<Renewal> outcome;
         synchronized (this) {
-            if (waiting.isEmpty() || waiting.getLast().size() == MAX_PER_COMMAND) {
+            boolean needsCommand = waiting.isEmpty() || waiting.getLast().size() == MAX_PER_COMMAND;
+            if (needsCommand) {
                 waiting.add(new LinkedHashMap<>());
             }
             outcome = waiting.getLast().computeIfAbsent(id, unused -> new CompletableFuture<>());
-            if (busy) {
+            if (!needsCommand || commands == MAX_COMMANDS) {
                 return outcome;
             }
-            busy = true;
+            commands++;
         }
         // The event loop first passes on the other renewals that it has received, so that they share the command.
         timer.execute(() -> send(timer));
@@ -133,7 +137,9 @@ final class LeaseRenewals {
 
     /** Returns the renewals of the next command, or null. In that case, the next renewal is sent at once. */
     private synchronized @Nullable Map<Long, CompletableFuture<Renewal>> take() {
-        busy = !waiting.isEmpty();
+        if (waiting.isEmpty()) {
+            commands--;
+        }
         return waiting.poll();
     }
 }

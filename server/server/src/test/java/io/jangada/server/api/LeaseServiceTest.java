@@ -34,6 +34,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -137,11 +140,7 @@ class LeaseServiceTest {
         for (int id = 1; id <= 50; id++) {
             grant(id, 30);
         }
-        LeaseRenewals batching = new LeaseRenewals(
-                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100, Clock.SYSTEM),
-                new FeatureWait(
-                        port.backend().clusterView().features(), port.backend().requests()),
-                Duration.ofSeconds(60));
+        LeaseRenewals batching = newRenewals();
         int before = port.node().calls();
         List<CompletableFuture<Renewal>> outcomes = new ArrayList<>();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -159,6 +158,45 @@ class LeaseServiceTest {
             timer.shutdownNow();
         }
         assertThat(port.node().calls() - before).isEqualTo(1);
+    }
+
+    private LeaseRenewals newRenewals() {
+        return new LeaseRenewals(
+                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100, Clock.SYSTEM),
+                new FeatureWait(
+                        port.backend().clusterView().features(), port.backend().requests()),
+                Duration.ofSeconds(60));
+    }
+
+    @Test
+    void severalCommandsAreInFlightButNotOneForEachRenewal() throws Exception {
+        grant(1, 30);
+        LeaseRenewals batching = newRenewals();
+        int before = port.node().calls();
+        // No timer fires, so only free capacity starts a command.
+        ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                return super.schedule(task, delay, TimeUnit.DAYS);
+            }
+
+            @Override
+            public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
+                return schedule(task, first, unit);
+            }
+        };
+        try {
+            for (int id = 1; id <= 10; id++) {
+                port.node().hangNext();
+                batching.renew(id, timer);
+                timer.submit(() -> {}).get();
+            }
+            assertThat(port.node().calls() - before)
+                    .isEqualTo(LeaseRenewals.MAX_COMMANDS)
+                    .isGreaterThan(1);
+        } finally {
+            timer.shutdownNow();
+        }
     }
 
     @Test
