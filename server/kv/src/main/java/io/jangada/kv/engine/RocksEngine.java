@@ -45,8 +45,17 @@ public final class RocksEngine implements Engine {
         }
     }
 
-    /** Both steps need the lock of {@link NativeCode}: RocksDB's own wait fails after an interrupt or a timeout. */
+    /** All steps need the lock of {@link NativeCode}: RocksDB's own wait fails after an interrupt or a timeout. */
     private static void loadLibrary(Path folder) throws IOException {
+        Path installed = InstalledLibrary.find();
+        if (installed != null) {
+            try {
+                RocksDB.loadLibrary(List.of(installed.toString()));
+                return;
+            } catch (UnsatisfiedLinkError e) {
+                // The installation may be mounted noexec.
+            }
+        }
         NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
         RocksDB.loadLibrary();
     }
