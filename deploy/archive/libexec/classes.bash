@@ -17,7 +17,7 @@ find_archive() {
   # Java rejects an ahead-of-time cache together with another choice of the user.
   if has_archive && ! [[ $chosen =~ -Xshare|-XX:(AOT|Shared|ArchiveClasses|DumpLoaded) ]]; then
     # If the archive does not fit, for example because of other options, Java starts without it and without a warning.
-    archive_options=("$read_archive=$archive" '-Xlog:cds*=off')
+    archive_options=("$read_archive=$archive" '-Xlog:cds*=off' "-Djangada.rocksdb.folder=$archive.lib")
     ((java_version < 25)) || archive_options+=('-Xlog:aot*=off')
   fi
 }
@@ -34,21 +34,24 @@ archive_fits() {
     -cp "$server_jar" io.jangada.server.command.ServerMain --version >/dev/null 2>&1
 }
 
-# Runs a server briefly, and stores the classes that it has loaded.
+# Runs a cluster briefly, and stores the classes that it has loaded, and the unpacked library of RocksDB.
 make_archive() {
   local work
   work=$(mktemp -d "$archive.XXXXXX") || return 0
   if (
     cd "$work"
+    mkdir lib
     # Only the optimizing compiler causes profiles, and only an ahead-of-time cache stores them.
-    ((java_version >= 25)) || options+=(-XX:TieredStopAtLevel=1)
+    if ((java_version >= 25)); then tune_compiler; else options+=(-XX:TieredStopAtLevel=1); fi
     # Cached machine code crashes Java on a processor that lacks an instruction of this one. Images and archives move.
     ((java_version < 25)) || options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
-    "$java" "${options[@]}" -Xmx512m -XX:+UseG1GC "$write_archive=new" -cp "$server_jar" \
-      io.jangada.server.command.TrainingRun data
+    "$java" "${options[@]}" -Xmx512m -XX:+UseG1GC "$write_archive=new" -Djangada.rocksdb.folder=lib \
+      -cp "$server_jar" io.jangada.server.command.TrainingRun data
   ) >"$archive.log" 2>&1 </dev/null && archive_fits "$work/new"; then
     wc -c <"$work/new" >"$work/size"
-    chmod a+r "$work/new" "$work/size"
+    chmod -R a+rX "$work"/{new,size,lib}
+    rm -rf "$archive.lib"
+    mv -f "$work/lib" "$archive.lib"
     mv -f "$work/size" "$archive.size"
     mv -f "$work/new" "$archive"
   fi

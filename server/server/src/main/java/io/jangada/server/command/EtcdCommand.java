@@ -75,7 +75,11 @@ final class EtcdCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return ServerProcess.configureLikeEtcd(flags(), environment).run(() -> {});
+        return configure().run(() -> {});
+    }
+
+    ServerProcess configure() {
+        return ServerProcess.configureLikeEtcd(flags(), environment);
     }
 
     private Map<String, String> flags() {

@@ -67,7 +67,7 @@ final class HeapRelease {
         return due;
     }
 
-    private static long countCollections() {
+    static long countCollections() {
         return ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                 .sum();

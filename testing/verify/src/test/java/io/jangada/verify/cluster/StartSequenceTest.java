@@ -90,7 +90,8 @@ final class StartSequenceTest {
             assertThat(Files.readAllLines(folder.resolve("lines"))).isNotEmpty().allMatch(line -> line.startsWith("{"));
             assertThat(Files.readString(Path.of("/proc/" + server.pid() + "/maps")))
                     .as(words[0])
-                    .contains("/classes-");
+                    .containsPattern("/classes-\\d+\\.(jsa|aot)\n")
+                    .containsPattern("/classes-.*\\.lib/.*rocksdb");
         } finally {
             systemd.close();
         }

@@ -10,7 +10,7 @@ import java.util.List;
  * servers.
  */
 final class ClassArchive {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
 
     private ClassArchive() {}
 
