@@ -57,6 +57,25 @@ final class IdleCheck {
                         || (keepTheirRoles(inContact) && !witnesses.hasOfferFor(inContact) && changes.pause()));
     }
 
+    /**
+     * Returns the time at which an append or a round counts as lost; {@link Long#MAX_VALUE} if all are answered.
+     *
+     * @param tickNanos the time of the latest heartbeats, or of the answers that have replaced them
+     */
+    long overdueAtNanos(Predicate<NodeId> inContact, boolean readsWait, long tickNanos) {
+        long sinceNanos =
+                Math.min(replicator.awaitsSinceNanos(inContact), readsWait ? rounds.latestAtNanos() : Long.MAX_VALUE);
+        if (sinceNanos == Long.MAX_VALUE) {
+            return sinceNanos;
+        }
+        long intervalNanos = context.config.timing().heartbeatIntervalNanos();
+        long lostNanos = sinceNanos + context.lossNanos();
+        // The first append of an idle group has no load to wait for, so one additional round checks it early.
+        boolean first = tickNanos < lostNanos && rounds.entriesFollowPause(3 * context.lossNanos());
+        long dueNanos = first && tickNanos < sinceNanos ? sinceNanos + intervalNanos : lostNanos;
+        return Math.max(dueNanos, tickNanos + (first ? intervalNanos : context.lossNanos()));
+    }
+
     /** Returns whether no member can ever need periodic work under this membership. */
     private boolean hasEqualVoters() {
         Membership current = context.membership();

@@ -172,17 +172,7 @@ final class Leader extends ActiveRole {
 
     @Override
     long overdueAtNanos(Predicate<NodeId> inContact) {
-        long sinceNanos = Math.min(
-                replicator.awaitsSinceNanos(inContact), reads.isEmpty() ? Long.MAX_VALUE : rounds.latestAtNanos());
-        if (sinceNanos == Long.MAX_VALUE) {
-            return sinceNanos;
-        }
-        long tickNanos = heartbeatDeadlineNanos - intervalNanos;
-        long lostNanos = sinceNanos + context.lossNanos();
-        // The first append of an idle group has no load to wait for, so one additional round checks it early.
-        boolean first = tickNanos < lostNanos && rounds.entriesFollowPause(3 * context.lossNanos());
-        long dueNanos = first && tickNanos < sinceNanos ? sinceNanos + intervalNanos : lostNanos;
-        return Math.max(dueNanos, tickNanos + (first ? intervalNanos : context.lossNanos()));
+        return idle.overdueAtNanos(inContact, !reads.isEmpty(), heartbeatDeadlineNanos - intervalNanos);
     }
 
     @Override

@@ -152,8 +152,9 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             return;
         }
         if (!charge().tryAdd(Use.LASTING, ClientWatch.memoryBytes(request))) {
-            // Clients never repeat a rejected watch, but they reopen a stream, perhaps at a member with more memory.
-            throw new ServerException(Limit.LASTING_MEMORY);
+            charge().refused(Limit.LASTING_MEMORY);
+            reject(ServerError.TOO_MANY_REQUESTS.text());
+            return;
         }
         ClientWatch watch = new ClientWatch(id, request, service, permission, this::changesAvailable);
         watches.put(id, watch);
@@ -308,7 +309,8 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         if (bytes > PartedResponse.LEAST_BYTES && watch.readsWholeRevisions()) {
             readOnOtherThread(watch::revisionBytes, length -> beginParts(watch, length));
         } else if (reserved > charge().maxBytes()) {
-            throw new ServerException(Limit.RESPONSE_BYTES);
+            charge().refused(Limit.RESPONSE_BYTES);
+            end(watch, "etcdserver: one event is too large for the memory of this server; raise JANGADA_MEMORY");
         } else if (reserved == 0 || charge().tryAdd(Use.WORK, reserved)) {
             read.run();
         } else {

@@ -34,8 +34,8 @@ import java.util.Iterator;
 
 /** The calls of a {@link TrainingRun} to one member: those that Kubernetes and other clients use most. */
 record TrainingCalls(Channel channel) {
-    /** From Java 25 on, the cache also has profiles. They speed up a server only if its usual path was hot. */
-    static final int UPDATES = Runtime.version().feature() >= 25 ? 200 : 2;
+    /** The launcher raises this for a cache with profiles. They speed up a server only if its usual path was hot. */
+    static final int UPDATES = Integer.getInteger("jangada.training.updates", 2);
 
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
     private static final ByteString END = ByteString.copyFromUtf8("kez");

@@ -210,10 +210,13 @@ class RequestLimitsTest {
         var requests = port.client().build(WatchGrpc.WatchStub.class).watch(responses);
         WatchRequest.Builder create = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFrom(new byte[800_000])));
-        for (int i = 0; i < 2; i++) {
+        List<String> reasons = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
             requests.onNext(create.build());
-            assertThat(responses.next().getCancelReason()).isEmpty();
+            reasons.add(responses.next().getCancelReason());
         }
+        assertThat(reasons).containsExactly("", "", "etcdserver: too many requests");
+        assertThat(budget.refusals(Limit.LASTING_MEMORY)).isOne();
 
         WatchRequest.Builder cancel = WatchRequest.newBuilder();
         cancel.getCancelRequestBuilder().setWatchId(0);
@@ -222,10 +225,6 @@ class RequestLimitsTest {
         requests.onNext(create.build());
         assertThat(responses.next().getCancelReason()).isEmpty();
         assertThat(budget.usedBytes(Use.LASTING)).isBetween(4_800_000L, 4_900_000L);
-
-        requests.onNext(create.build());
-        assertThat(responses.end()).startsWith("UNAVAILABLE").contains("too many requests");
-        assertThat(budget.refusals(Limit.LASTING_MEMORY)).isOne();
     }
 
     @Test
