@@ -77,6 +77,7 @@ class GroupNamesTest {
             "Peers",
             "PeriodicWorker",
             "CommitNotices",
+            "LoopQueue",
             "RemoteServer",
             "ServerContext",
             "ServerLink",

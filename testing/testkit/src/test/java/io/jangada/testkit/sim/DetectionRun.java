@@ -157,22 +157,8 @@ final class DetectionRun {
                 victim.stopReplica(OBSERVED);
                 expectLossOfVictim();
             }
-            case LOST_ROWS -> {
-                long endNanos = rig.time.now() + 150 * MILLISECOND;
-                loseUntil(endNanos, (group, message) -> group.equals(SharedTransport.HOST_GROUP));
-                victim.stopReplica(OBSERVED);
-                // The other hosts then lack two versions of the table.
-                rig.time.after(75 * MILLISECOND, () -> victim.stopReplica(DetectionHosts.GROUPS.get(2)));
-                expectLossOfVictim();
-            }
-            case LOST_FOUNDING -> {
-                long endNanos = rig.time.now() + chance.between(100, 900) * MILLISECOND;
-                rig.lost = (group, message) -> rig.time.now() < endNanos && group.equals(NEW_GROUP);
-                rig.hosts.stream().filter(host -> !host.equals(victim)).forEach(host -> host.startGroup(NEW_GROUP));
-                Predicate<Host> leads =
-                        host -> host.node(NEW_GROUP).status().raft().leads();
-                awaited.add(new Sign("new leader", endNanos, () -> anySurvivor(leads)));
-            }
+            case LOST_ROWS -> loseRows();
+            case LOST_FOUNDING -> foundWithoutVictim();
             case HANGING_DISK -> {
                 victim.diskHangs = true;
                 var unused = leader.node().propose(MARK);
@@ -207,6 +193,23 @@ final class DetectionRun {
                 }
             }
         }
+    }
+
+    private void loseRows() {
+        long endNanos = rig.time.now() + 150 * MILLISECOND;
+        loseUntil(endNanos, (group, message) -> group.equals(SharedTransport.HOST_GROUP));
+        victim.stopReplica(OBSERVED);
+        // The other hosts then lack two versions of the table.
+        rig.time.after(75 * MILLISECOND, () -> victim.stopReplica(DetectionHosts.GROUPS.get(2)));
+        expectLossOfVictim();
+    }
+
+    private void foundWithoutVictim() {
+        long endNanos = rig.time.now() + chance.between(100, 900) * MILLISECOND;
+        rig.lost = (group, message) -> rig.time.now() < endNanos && group.equals(NEW_GROUP);
+        rig.hosts.stream().filter(host -> !host.equals(victim)).forEach(host -> host.startGroup(NEW_GROUP));
+        Predicate<Host> leads = host -> host.node(NEW_GROUP).status().raft().leads();
+        awaited.add(new Sign("new leader", endNanos, () -> anySurvivor(leads)));
     }
 
     private boolean touchesVictim(Message message) {
