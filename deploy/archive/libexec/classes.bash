@@ -51,7 +51,7 @@ make_archive() {
       -cp "$server_jar" io.jangada.server.command.TrainingRun data
   ) >"$archive.log" 2>&1 </dev/null && archive_fits "$work/new"; then
     wc -c <"$work/new" >"$work/size"
-    chmod -R a+rX "$work"/{new,size,lib}
+    chmod -R a+rX,go-w "$work"/{new,size,lib}
     rm -rf "$archive.lib"
     mv -f "$work/lib" "$archive.lib"
     mv -f "$work/size" "$archive.size"

@@ -77,12 +77,16 @@ class StartingMemberTest {
 
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+        long startNanos = System.nanoTime();
         assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(
                         ClientInterceptors.intercept(client, MetadataUtils.newAttachHeadersInterceptor(headers)),
                         WatchGrpc.getWatchMethod(),
                         CallOptions.DEFAULT,
                         WatchRequest.getDefaultInstance()))
                 .hasMessageStartingWith("UNAVAILABLE: etcdserver: this member cannot serve the stream (no leader)");
+        assertThat(System.nanoTime() - startNanos)
+                .as("the pause for clients that have none")
+                .isGreaterThan(200_000_000);
     }
 
     private KVGrpc.KVBlockingStub kv() {

@@ -40,12 +40,6 @@ public final class ServerCommand implements Callable<Integer> {
             description = "Stop when standard input ends, so that the server does not outlive its parent process.")
     private boolean exitWithParent;
 
-    @Option(
-            names = "--retry-exit-code",
-            paramLabel = "CODE",
-            description = "Exit with this code instead of 5 if a later start can succeed, as when a port is busy.")
-    private int retryExitCode = ExitCode.CANNOT_START;
-
     @Option(names = "--report-events", hidden = true, description = "Print events for the parent on standard output.")
     private boolean reportEvents;
 
@@ -67,7 +61,9 @@ public final class ServerCommand implements Callable<Integer> {
                     .run(() -> {});
         } catch (StartException e) {
             int exitCode = CommandRunner.report(e, spec.commandLine());
-            return e.isPassing() ? retryExitCode : exitCode;
+            // A variable, because a unit with an unknown flag could not start an older release.
+            String retry = System.getenv().getOrDefault("JANGADA_RETRY_EXIT_CODE", "");
+            return e.isPassing() && retry.matches("[1-9]\\d?") ? Integer.parseInt(retry) : exitCode;
         }
     }
 }

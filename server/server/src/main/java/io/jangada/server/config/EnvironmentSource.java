@@ -26,6 +26,7 @@ public final class EnvironmentSource {
             "JANGADA_JAVA_OPTS",
             "JANGADA_MEMORY",
             "JANGADA_MVN",
+            "JANGADA_RETRY_EXIT_CODE",
             "JANGADA_ENDPOINTS",
             "JANGADA_CACERT",
             "JANGADA_CERT",

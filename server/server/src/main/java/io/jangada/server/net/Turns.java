@@ -70,4 +70,9 @@ public final class Turns {
             schedule();
         }
     }
+
+    /** Adds a task after a delay. */
+    public void addLater(Runnable task, long delayMillis) {
+        eventLoop.schedule(() -> add(task), delayMillis, TimeUnit.MILLISECONDS);
+    }
 }

@@ -150,13 +150,27 @@ abstract class ServiceCall<Q, A> extends ServerCall<Q, A> implements IncomingCal
 
     @Override
     public final void close(Status status, Metadata trailers) {
+        close(status, StreamErrors.PAUSE_MILLIS);
+    }
+
+    private void close(Status status, long pauseMillis) {
         if (ended) {
             return;
         }
         Status sent = rules.forClient(this, getMethodDescriptor(), status);
         countEnd(sent.getCode());
         reader.close();
-        sendStatus(sent);
+        if (pauseMillis == 0 || Objects.equals(sent.getDescription(), status.getDescription())) {
+            sendStatus(sent);
+        } else {
+            turns().addLater(
+                            () -> {
+                                if (!cancelled) {
+                                    sendStatus(sent);
+                                }
+                            },
+                            pauseMillis);
+        }
         ended = true;
         if (service != null && !cancelled) {
             service.onComplete();
@@ -198,7 +212,8 @@ abstract class ServiceCall<Q, A> extends ServerCall<Q, A> implements IncomingCal
     @Override
     public final void revoked(ServerError error) {
         if (service == null || !hasOneRequest() || onlyReads) {
-            end(error.status());
+            // Other calls wait for this memory.
+            close(error.status(), 0);
         }
     }
 

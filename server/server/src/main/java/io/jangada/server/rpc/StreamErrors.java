@@ -11,6 +11,9 @@ import java.util.Set;
  * becomes {@code Unavailable}, with a text that the clients do not know.
  */
 final class StreamErrors {
+    /** The delay of such an error. Older Go clients reopen a stream at once, and would spin. */
+    static final long PAUSE_MILLIS = 250;
+
     private static final String SNAPSHOT = "etcdserverpb.Maintenance/Snapshot";
 
     private static final Set<String> REOPENED = Set.of(

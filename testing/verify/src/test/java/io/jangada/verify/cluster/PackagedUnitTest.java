@@ -113,8 +113,11 @@ final class PackagedUnitTest {
                 IntStream.rangeClosed(1, size)
                         .mapToObj(other -> "n" + other + "=" + peerUrl(other))
                         .collect(Collectors.joining(",", "--initial-cluster=", ""))));
+        Map<String, String> environment = words("Environment").stream()
+                .map(word -> word.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
         ChildProcess server = ChildProcess.start(
-                ServerCommand.server(List.of(), flags), folder, Map.of(), folder.resolve(started.size() + ".log"));
+                ServerCommand.server(List.of(), flags), folder, environment, folder.resolve(started.size() + ".log"));
         started.add(server);
         return server;
     }
