@@ -44,7 +44,7 @@ make_archive() {
     # Only the optimizing compiler causes profiles, and only an ahead-of-time cache stores them.
     if ((java_version >= 25)); then tune_compiler; else options+=(-XX:TieredStopAtLevel=1); fi
     # Useful profiles need a long run, which would delay each build of the source tree.
-    ((java_version < 25)) || [ "${server_jar%/*}" != "$home/java" ] || options+=(-Djangada.training.updates=200)
+    ((java_version < 25)) || [[ $server_jar != */java/jangada-server.jar ]] || options+=(-Djangada.training.updates=200)
     # Cached machine code crashes Java on a processor that lacks an instruction of this one. Images and archives move.
     ((java_version < 25)) || options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
     "$java" "${options[@]}" -Xmx512m -XX:+UseG1GC "$write_archive=new" -Djangada.rocksdb.folder=lib \

@@ -159,6 +159,9 @@ final class RebuildSimulationTest {
                     .contains("group rebuild"));
 
             hosts.admin.rollBack(GROUP, folder.resolve("backup"));
+            // The comparison that clears the suspects follows the restore.
+            long limitNanos = hosts.time.scheduler.now() + 20_000_000;
+            hosts.time.sleepUntil(() -> hosts.time.scheduler.now() >= limitNanos);
             assertThat(hosts.admin.check(GROUP::equals)).isEmpty();
             hosts.requireHealed();
         }

@@ -21,8 +21,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Counts the tasks, timers and copies of remote commands. */
+@Isolated
 @Timeout(180)
 class CommandCountsTest {
     private static final int COMMANDS = 60;

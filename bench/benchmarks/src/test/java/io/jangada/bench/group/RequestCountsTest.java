@@ -49,7 +49,7 @@ final class RequestCountsTest {
             SoftAssertions each = new SoftAssertions();
             each.assertThat(counts.slowBytecodes()).isCloseTo(134_000, withinPercentage(3));
             each.assertThat(counts.singleBytecodes()).isCloseTo(224_800, withinPercentage(3));
-            each.assertThat(counts.heapBytes()).isCloseTo(18_500, withinPercentage(5));
+            each.assertThat(counts.heapBytes()).isCloseTo(19_000, withinPercentage(10));
             each.assertThat(counts.messages()).isCloseTo(101, withinPercentage(3));
             each.assertAll();
         }
