@@ -32,7 +32,7 @@ public final class NettyLoops {
             return Epoll.isAvailable()
                     ? null
                     : "Netty cannot load its native library (" + Epoll.unavailabilityCause() + "). It needs Linux,"
-                            + " netty-transport-native-epoll, and an executable folder in io.netty.native.workdir";
+                            + " netty-transport-native-epoll, and a temporary folder that is not noexec";
         } catch (LinkageError excludedOrIncompatible) {
             return "a jar of Netty is missing or does not fit (" + excludedOrIncompatible
                     + "). Add netty-transport-native-epoll, and import io.netty:netty-bom in your build";
