@@ -3,6 +3,7 @@ package io.jangada.testkit.sim.node;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ResultAt;
 import io.jangada.api.error.CommandTooLargeException;
+import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.RaftStatus;
@@ -217,11 +218,13 @@ final class SimProposals {
             ObservedProcess process, List<CompletableFuture<Long>> results, long term, boolean oneMessage) {
         long previous = 0;
         int succeeded = 0;
+        // Each of these calls may have taken an index, for example within an installed snapshot.
+        int unknown = 0;
         for (CompletableFuture<Long> result : results) {
             long index = result.isCompletedExceptionally() ? 0 : result.join();
             if (previous > 0
                     && index > 0
-                    && index != previous + 1
+                    && (index <= previous || index > previous + 1 + unknown)
                     && (oneMessage || world.checks().committedTerm(previous) == term)) {
                 process.report(
                         "BatchOrder",
@@ -231,6 +234,9 @@ final class SimProposals {
             if (index > 0) {
                 previous = index;
                 succeeded++;
+                unknown = 0;
+            } else if (result.handle((none, failure) -> failure).join() instanceof OutcomeUnknownException) {
+                unknown++;
             }
         }
         if (succeeded > 1) {
