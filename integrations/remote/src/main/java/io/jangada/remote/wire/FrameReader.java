@@ -29,7 +29,7 @@ public final class FrameReader {
     private Part part = Part.PREFACE;
     private int partBytes = Integer.BYTES;
 
-    /** The bytes of a part that has arrived only partly. */
+    /** The received bytes of an incomplete part. */
     private @Nullable ByteBuffer incomplete;
 
     private FrameType type = FrameType.PING;

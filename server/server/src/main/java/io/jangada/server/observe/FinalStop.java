@@ -47,7 +47,7 @@ public final class FinalStop {
         this.events = events;
     }
 
-    /** Returns whether no restart removes this failure of a node. */
+    /** Returns whether this failure of a node remains after a restart. */
     static boolean isFinal(Throwable failure) {
         return NodeFailure.of(failure).isPresent();
     }
