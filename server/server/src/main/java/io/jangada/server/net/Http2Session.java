@@ -122,7 +122,7 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
 
         @Override
         protected Http2Session build() {
-            Http2Connection connection = new Http2Streams();
+            Http2Connection connection = new Http2Streams(client.input());
             connection
                     .remote()
                     .flowController(new DefaultHttp2RemoteFlowController(
@@ -397,6 +397,11 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
         public void onSettingsRead(ChannelHandlerContext unused, Http2Settings settings) {
             client.input().decoded();
             client.input().endTimeLimit();
+        }
+
+        @Override
+        public void onSettingsAckRead(ChannelHandlerContext unused) {
+            client.input().decoded();
         }
 
         @Override

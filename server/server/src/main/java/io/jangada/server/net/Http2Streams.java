@@ -11,11 +11,20 @@ import org.jspecify.annotations.Nullable;
  * or GOAWAY frame, and whenever the window of the connection opens or closes.
  */
 final class Http2Streams extends DefaultHttp2Connection {
+    private final Input input;
     private boolean counting;
     private long visits;
 
-    Http2Streams() {
+    Http2Streams(Input input) {
         super(true);
+        this.input = input;
+    }
+
+    /** Netty calls this for a frame of a closed stream, and then discards the frame without a call of the listener. */
+    @Override
+    public boolean streamMayHaveExisted(int streamId) {
+        input.decoded();
+        return super.streamMayHaveExisted(streamId);
     }
 
     /** Starts to count the visits for a piece of input. */

@@ -18,6 +18,7 @@ public final class Http2Frames {
 
     private static final int MAX_FRAME_BYTES = 16_384;
 
+    private static final int ACK = 1;
     private static final int END_STREAM = 1;
     private static final int END_HEADERS = 4;
     private static final int CANCEL = 8;
@@ -37,6 +38,10 @@ public final class Http2Frames {
 
     Http2Frames window(int stream, int moreBytes) {
         return frame(WINDOW_UPDATE, 0, stream, number(moreBytes));
+    }
+
+    Http2Frames confirmSettings() {
+        return frame(SETTINGS, ACK, 0, new byte[0]);
     }
 
     Http2Frames goAway() {

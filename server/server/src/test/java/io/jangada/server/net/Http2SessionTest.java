@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class Http2SessionTest {
     private static final char WINDOW = 4;
@@ -80,6 +81,32 @@ class Http2SessionTest {
         Input.closeNow(channel);
         channel.finishAndReleaseAll();
         assertThat(budget.usedBytes(ClientBudget.Use.REQUESTS)).isZero();
+    }
+
+    /** A client sends these frames if the end of the stream is still on its way. */
+    @ParameterizedTest
+    @ValueSource(strings = {"window", "reset", "data"})
+    void aLateFrameOfAClosedStreamIsNotCharged(String type) {
+        serve(exchange -> Exchange.Listener.NONE);
+        send(new Http2Frames().begin().headers(1, "KV/Put").cancel(1));
+        send(
+                switch (type) {
+                    case "window" -> new Http2Frames().window(1, 32_768);
+                    case "reset" -> new Http2Frames().cancel(1);
+                    default -> new Http2Frames().data(1, new byte[16_000]);
+                });
+        assertThat(channel.isOpen()).isTrue();
+        assertThat(budget.usedBytes(ClientBudget.Use.REQUESTS)).isZero();
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void theConfirmationOfTheSettingsIsNotCharged() {
+        serve(exchange -> Exchange.Listener.NONE);
+        send(new Http2Frames().begin());
+        send(new Http2Frames().confirmSettings());
+        assertThat(budget.usedBytes(ClientBudget.Use.REQUESTS)).isZero();
+        channel.finishAndReleaseAll();
     }
 
     @Test
