@@ -5,6 +5,7 @@ import io.jangada.api.internal.ForwardingReceiver;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
@@ -12,7 +13,9 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
 import io.jangada.core.replication.Notices;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -33,6 +36,8 @@ public final class OlderRelease implements Transport {
     private final Set<NodeId> newer = new HashSet<>();
 
     private final Set<Replica> unfit = new HashSet<>();
+    /** The term of the latest heartbeat of each leader. */
+    private final Map<Replica, Long> terms = new HashMap<>();
 
     public OlderRelease(Transport network) {
         this.network = network;
@@ -83,9 +88,14 @@ public final class OlderRelease implements Transport {
                 new HostHeartbeat(heartbeat.from(), heartbeat.to(), version, acknowledged, heartbeat.table()));
     }
 
-    /** Release 0.6.0 sends a response without a request only to report the fitness of a follower. */
+    /** Release 0.6.0 sends a response without a round only to reject an old term, or to report its fitness. */
     private boolean asksForCommit(GroupId group, Message message) {
-        if (ObservedGroups.contentOf(message) instanceof HeartbeatResponse response && response.round() == 0) {
+        Message content = ObservedGroups.contentOf(message);
+        if (content instanceof HeartbeatRequest request) {
+            terms.put(new Replica(group, request.from()), request.term());
+        } else if (content instanceof HeartbeatResponse response
+                && response.round() == 0
+                && response.term() <= terms.getOrDefault(new Replica(group, response.to()), Long.MAX_VALUE)) {
             Replica sender = new Replica(group, response.from());
             if (response.delayNanos() < HeartbeatResponse.NO_SPACE) {
                 return !unfit.remove(sender);
