@@ -101,8 +101,6 @@
     <jangada.excluded.tags>slow | release | long</jangada.excluded.tags>
     <!-- True in the profile `long`: some tests then repeat their random runs more often. -->
     <jangada.long>false</jangada.long>
-    <!-- Whether `mvn verify` skips the archives and the private copies of jangada-embedded. Other goals never do. -->
-    <jangada.verify.only.tests>true</jangada.verify.only.tests>
     <!-- Scales the number of seeds of all random tests. CI runs 100 percent. -->
     <jangada.seeds.percent>10</jangada.seeds.percent>
     <!-- The output of tests is in target/surefire-reports. The console has the progress, the failures and the totals. -->
@@ -463,27 +461,6 @@
             </execution>
           </executions>
         </plugin>
-        <plugin>
-          <!-- A profile cannot depend on the goal. Without a match, the property keeps the text, which counts as false. -->
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
-          <executions>
-            <execution>
-              <id>archives-on-request</id>
-              <goals>
-                <goal>regex-property</goal>
-              </goals>
-              <configuration>
-                <name>jangada.only.tests</name>
-                <value>goals ${session.goals}</value>
-                <regex>goals \[(clean, )?verify]</regex>
-                <replacement>${jangada.verify.only.tests}</replacement>
-                <failIfNoMatch>false</failIfNoMatch>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
       </plugins>
     </pluginManagement>
   </build>
@@ -507,9 +484,6 @@
     <profile>
       <!-- Adds sources, Javadoc, lists of all dependencies and (in bom/pom.xml) signatures. See CONTRIBUTING.md. -->
       <id>release</id>
-      <properties>
-        <jangada.verify.only.tests>false</jangada.verify.only.tests>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -572,17 +546,15 @@
       <properties>
         <jangada.excluded.tags>long</jangada.excluded.tags>
         <jangada.test.limit>PT2H</jangada.test.limit>
-        <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <profile>
-      <!-- Adds the formatter, the linters, the null checks, the slow tests, all seeds and the archives: mvn -Pci verify -->
+      <!-- Adds the formatter, the linters, the null checks, the slow tests and all seeds: mvn -Pci verify -->
       <id>ci</id>
       <properties>
         <jangada.excluded.tags>release | long</jangada.excluded.tags>
-        <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
       </properties>
       <build>
@@ -795,7 +767,6 @@
         <jangada.long>true</jangada.long>
         <jangada.test.limit>P7D</jangada.test.limit>
         <jangada.test.jit></jangada.test.jit>
-        <jangada.verify.only.tests>false</jangada.verify.only.tests>
         <jangada.seeds.percent>100</jangada.seeds.percent>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>

@@ -18,7 +18,6 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <jangada.archives.skip>${jangada.only.tests}</jangada.archives.skip>
     <!-- The JDK whose Java one archive includes. -->
     <jangada.runtime>${java.home}</jangada.runtime>
     <!-- Debian requires this field. The profile `release` rejects the placeholder. -->
@@ -36,10 +35,6 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.7.1</version>
@@ -51,7 +46,6 @@
               <goal>single</goal>
             </goals>
             <configuration>
-              <skipAssembly>${jangada.archives.skip}</skipAssembly>
               <descriptors>
                 <descriptor>${project.basedir}/zip.xml</descriptor>
               </descriptors>
@@ -89,7 +83,6 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <skip>${jangada.archives.skip}</skip>
                   <executable>bash</executable>
                   <arguments>
                     <argument>${project.basedir}/build</argument>

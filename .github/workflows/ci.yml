@@ -51,4 +51,4 @@ jobs:
       - run: ${{ matrix.launcher }} --version
       # The tests of jangada-verify need the tools of Linux. On Windows, many other tests need WSL too.
       - if: runner.os != 'Windows'
-        run: mvn -B --fail-at-end -pl '!:jangada-verify' verify '-Djangada.verify.only.tests=false'
+        run: mvn -B --fail-at-end -pl '!:jangada-verify' verify
