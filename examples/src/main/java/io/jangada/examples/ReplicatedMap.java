@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Scanner;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A map in memory, with snapshots. The command "key=value" returns the previous value, or "" if there was none. */
@@ -104,12 +105,11 @@ public final class ReplicatedMap implements StateMachine<String> {
                 Scanner in = new Scanner(System.in, StandardCharsets.UTF_8)) {
             while (in.hasNextLine()) {
                 String line = in.nextLine();
-                if (line.contains("=")) {
-                    System.out.println(
-                            node.propose(line.getBytes(StandardCharsets.UTF_8)).get());
-                } else {
-                    System.out.println(node.read(() -> map.get(line)).get());
-                }
+                CompletableFuture<@Nullable String> answer = line.contains("=")
+                        ? node.propose(line.getBytes(StandardCharsets.UTF_8))
+                        : node.read(() -> map.get(line));
+                // A failed request does not end the node, which the group may need for its quorum.
+                System.out.println(answer.exceptionally(Throwable::toString).get());
             }
         }
     }

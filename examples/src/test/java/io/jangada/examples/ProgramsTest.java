@@ -74,6 +74,7 @@ final class ProgramsTest {
             group.kill(1);
             group.restart(1);
             assertThat(group.type(1, "color")).isEqualTo("blue");
+            assertThat(group.type(1, "size=" + "x".repeat(3 << 20))).contains("CommandTooLargeException");
             assertThat(group.type(1, "size")).isEqualTo("null");
         }
     }

@@ -66,7 +66,8 @@ final class GreetingCheck {
                     RefusalReason.WRONG_RECEIVER,
                     "node " + greeting.sender() + " wants to reach node " + greeting.receiver() + ", but this is "
                             + self
-                            + "; this is harmless for a short time after a replacement at this address. Otherwise"
+                            + "; if " + self + " replaces node " + greeting.receiver()
+                            + ", these attempts end when the group has removed the old member. Otherwise"
                             + " correct the address of node " + greeting.receiver() + " in the peers of node "
                             + greeting.sender());
         }

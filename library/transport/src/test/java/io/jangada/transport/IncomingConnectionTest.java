@@ -246,6 +246,7 @@ class IncomingConnectionTest {
                 RawPeer.greeting(0, CLUSTER, N2, N3),
                 RefusalReason.WRONG_RECEIVER,
                 "node 2 wants to reach node 3, but this is node 1",
+                "if node 1 replaces node 3, these attempts end when the group has removed the old member",
                 "correct the address of node 3");
     }
 
