@@ -482,7 +482,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds sources, Javadoc, lists of all dependencies and (in bom/pom.xml) signatures. See CONTRIBUTING.md. -->
+      <!-- Adds sources, Javadoc, lists of all dependencies and (in bom/pom.xml) signatures: docs/internals/releasing.md -->
       <id>release</id>
       <build>
         <plugins>
