@@ -35,7 +35,7 @@ public final class JsonOut {
         RESULT
     }
 
-    private record Written(int number, long hash) {}
+    private record Written(int number, long hash, boolean hasIdentity) {}
 
     final JsonGenerator json;
     final Mode mode;
@@ -47,6 +47,9 @@ public final class JsonOut {
 
     /** True if the reader gets the immutable values of the original, so that shared ones are not multiplied. */
     boolean sharesImmutables;
+
+    /** Rises with each field that the schema lacks. The reader adds it, and it can make an immutable value mutable. */
+    long omittedFields;
 
     private final LimitedBytes bytes;
     private final IdentityHashMap<Object, Written> numbers = new IdentityHashMap<>(2);
@@ -171,7 +174,7 @@ public final class JsonOut {
         } else if (earlier == null) {
             writeNew(shape, value, numbered);
         } else if (mode == Mode.STATE) {
-            identities += sharesImmutables ? 0 : 1;
+            identities += earlier.hasIdentity ? 1 : 0;
             json.writeNumber(earlier.number);
             hash = earlier.hash;
         } else {
@@ -186,6 +189,7 @@ public final class JsonOut {
 
     private void writeNew(ValueShape shape, Object value, boolean numbered) throws IOException {
         long before = identities;
+        long omittedBefore = omittedFields;
         try {
             shape.write(value, this);
         } catch (UnstorableException e) {
@@ -193,8 +197,8 @@ public final class JsonOut {
         } catch (RuntimeException e) {
             throw new UnstorableException("writing it throws " + e, e);
         }
-        if (numbered && (sharesImmutables || identities != before)) {
-            numbers.put(value, new Written(nextNumber, hash));
+        if (numbered && (identities != before || (sharesImmutables && omittedFields == omittedBefore))) {
+            numbers.put(value, new Written(nextNumber, hash, identities != before));
         }
         // Immutable values count too, so that the numbers stay valid if a later version makes their class mutable.
         nextNumber += numbered ? 1 : 0;

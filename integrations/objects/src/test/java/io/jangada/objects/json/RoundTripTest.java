@@ -252,6 +252,23 @@ final class RoundTripTest {
         assertThat(copy.letters.get(0).link).isSameAs(letter.link);
     }
 
+    record Order(int number, List<String> notes) {}
+
+    record Parcel(Order order) {}
+
+    record Shop(List<Parcel> parcels) {}
+
+    /** A member that has restored a snapshot has two objects, so the others must get two as well. */
+    @Test
+    void aRestoredCopySeparatesValuesThatAnAddedFieldCanMakeMutable() {
+        Parcel parcel = new Parcel(new Order(1, new ArrayList<>()));
+        Shop original = new Shop(List.of(parcel, parcel));
+        Shop copy = (Shop) JsonOut.restoredCopy(
+                new Shapes(element -> null).ofState(() -> original), original, line -> !line.contains("notes"), 1_000);
+        copy.parcels.get(0).order.notes.add("fragile");
+        assertThat(copy.parcels.get(1).order.notes).isEmpty();
+    }
+
     @Test
     void aCommandArrivesEqualOrIsRefusedForASharedObject() {
         for (int seed = 0; seed < Seeds.count(2_000); seed++) {
