@@ -91,10 +91,10 @@ final class PendingWork {
         if (effect.kind() == CommandEffect.FAILED) {
             LOG.warn("The scheduled command \"{}\" has thrown an exception, and is removed: {}", timer, effect.text());
         } else if (effect.kind() != CommandEffect.RESULT) {
-            long pauseMillis = Math.max(MIN_POSTPONEMENT_MILLIS, nowMillis - plannedMillis);
+            long pauseMillis = Math.max(MIN_POSTPONEMENT_MILLIS, 2 * (dueMillis - plannedMillis));
             pauseMillis = harmful ? pauseMillis : Math.min(pauseMillis, MAX_POSTPONEMENT_MILLIS);
             LOG.warn("The scheduled command \"{}\" runs again in {} ms. {}", timer, pauseMillis, effect.text());
-            changes = TimerRows.schedule(data, timer, nowMillis + pauseMillis, plannedMillis, request);
+            changes = TimerRows.schedule(data, timer, nowMillis + pauseMillis, nowMillis, request);
         }
         return new CommandEffect(new byte[0], changes, effect.events);
     }

@@ -27,7 +27,7 @@ public final class TimerRows {
     /**
      * Returns the changes that add or replace a timer.
      *
-     * @param plannedMillis the original time, which is before {@code dueMillis} if the timer was postponed
+     * @param plannedMillis the start of the pause if the timer is postponed, otherwise {@code dueMillis}
      */
     public static List<TableSet.Change> schedule(
             TableSet data, String name, long dueMillis, long plannedMillis, byte[] request) {

@@ -129,6 +129,21 @@ final class TransactionRunnerTest {
     }
 
     @Test
+    void thePausesOfARejectedTimerDoNotDependOnTheDowntime() {
+        long day = Duration.ofDays(1).toMillis();
+        TableSet data = TableSet.EMPTY.with(TimerRows.schedule(TableSet.EMPTY, "timer", 0, 0, "2Ct".getBytes(UTF_8)));
+        List<Long> pauses = new ArrayList<>();
+
+        for (long now = day; now <= 3 * day; now += day) {
+            CommandEffect effect = PendingWork.firstTimer(data).completed(CommandEffect.rejected(""), data, now, true);
+            data = data.with(effect.changes);
+            pauses.add(PendingWork.firstTimerMillis(data) - now);
+        }
+
+        assertThat(pauses).containsExactly(1_000L, 2_000L, 4_000L);
+    }
+
+    @Test
     void aLateRunnerAnnouncesOnlyTheRequestsOfEarlierTerms() {
         request("a");
         logTerm = 2;
