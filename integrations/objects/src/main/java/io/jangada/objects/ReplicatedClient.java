@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -90,26 +89,28 @@ public final class ReplicatedClient<S> implements AutoCloseable {
         }
     }
 
-    /** Members of both modes accept format 1. Other classes get a letter that only the transactional mode accepts. */
+    /**
+     * Members of both modes accept format 1. Other classes get a letter that only the transactional mode accepts. The
+     * reply shows which mode has written the result.
+     */
     private <R extends @Nullable Object> CompletableFuture<R> call(
             RequestCodec common, Object request, Function<byte[], CompletableFuture<byte[]>> sender) {
-        AtomicBoolean sent = new AtomicBoolean();
-        CompletableFuture<R> first = common.call(
-                request,
-                bytes -> {
-                    sent.set(true);
-                    return sender.apply(bytes);
-                },
-                this::complete);
-        if (sent.get()) {
-            return first;
-        }
         boolean isCommand = common == commands;
+        CommandRejectedException notCommon;
+        try {
+            return ObjectReplies.passOn(
+                    sender.apply(common.encode(request)),
+                    reply -> (R)
+                            (RequestBindings.isResult(reply, RequestCodec.HEADER_BYTES)
+                                    ? TransactionalModel.resultOf(bound(request, isCommand), request, reply)
+                                    : ObjectReplies.decode(common.resultOf(request), reply)),
+                    this::complete);
+        } catch (UnstorableException e) {
+            notCommon = new CommandRejectedException(e.getMessage(), e);
+        }
         RequestBindings codec;
         try {
-            codec = (isCommand ? boundCommands : boundQueries)
-                    .computeIfAbsent(
-                            Shapes.classOf(request), type -> bind(type, isCommand ? Command.class : Query.class));
+            codec = bound(request, isCommand);
         } catch (UnstorableException e) {
             return CompletableFuture.failedFuture(new CommandRejectedException(e.getMessage(), e));
         }
@@ -117,7 +118,8 @@ public final class ReplicatedClient<S> implements AutoCloseable {
         CompletableFuture<R> second = TransactionalModel.call(
                 codec, request, json -> sender.apply(RequestCodec.framed(kind, json)), this::complete);
         return ObjectReplies.passOn(
-                second.exceptionallyCompose(failure -> isFromOtherMode(failure) ? first : second),
+                second.exceptionallyCompose(
+                        failure -> isFromOtherMode(failure) ? CompletableFuture.failedFuture(notCommon) : second),
                 result -> result,
                 this::complete);
     }
@@ -125,6 +127,11 @@ public final class ReplicatedClient<S> implements AutoCloseable {
     private static boolean isFromOtherMode(Throwable failure) {
         return ObjectReplies.causeOf(failure) instanceof CommandRejectedException rejected
                 && String.valueOf(rejected.getMessage()).contains("The bytes are no ");
+    }
+
+    private RequestBindings bound(Object request, boolean isCommand) {
+        return (isCommand ? boundCommands : boundQueries)
+                .computeIfAbsent(Shapes.classOf(request), type -> bind(type, isCommand ? Command.class : Query.class));
     }
 
     private static RequestBindings bind(Class<?> request, Class<?> contract) {

@@ -125,7 +125,7 @@ final class TransactionalModel<S> {
         }
     }
 
-    private static @Nullable Object resultOf(RequestBindings codec, Object request, byte[] reply) {
+    static @Nullable Object resultOf(RequestBindings codec, Object request, byte[] reply) {
         if (RequestCodec.kindOf(reply) != ObjectReplies.RESULT) {
             throw ObjectReplies.exceptionOf(reply);
         }

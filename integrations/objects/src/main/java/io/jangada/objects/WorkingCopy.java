@@ -99,7 +99,7 @@ final class WorkingCopy<S> {
                 byte[] bytes = scope.write(
                         table.binding.rows,
                         row.getValue().getValue(),
-                        table.extended.get(row.getKey()),
+                        rows.removed.contains(row.getKey()) ? null : table.extended.get(row.getKey()),
                         path,
                         MAX_ROW_BYTES);
                 TableSet.Change change = new TableSet.Change(nameOf(table.binding), row.getKey(), bytes);
@@ -123,7 +123,7 @@ final class WorkingCopy<S> {
         if (!Arrays.equals(bytes, call.data.table(row.table()).rows().get(row.key()))) {
             // An unreadable row would fail all later calls that use it.
             Object unused =
-                    new BindingScope(BindingScope.Use.RESULT).readPart(binding, BindingScope.parse(bytes, 0), path);
+                    new BindingScope(BindingScope.Use.CHECK).readPart(binding, BindingScope.parse(bytes, 0), path);
             changedBytes += row.size();
             changes.add(row);
         }

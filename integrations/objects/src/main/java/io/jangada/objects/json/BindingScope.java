@@ -30,6 +30,8 @@ public final class BindingScope {
         COMMAND,
         /** Skips unknown fields, and accepts shared objects and any collection. Also for events. */
         RESULT,
+        /** Reads a row that was just written, as {@link #RESULT} does, and refuses a copy in another order. */
+        CHECK,
         /** Reads a state of the deprecated mode. Refuses unknown fields unless they are empty, and shared objects. */
         CONVERSION
     }
@@ -39,6 +41,7 @@ public final class BindingScope {
         final FieldsBinding owner;
         final Map<String, JsonNode> fields;
         boolean written;
+        boolean inherited;
 
         Unknown(FieldsBinding owner, Map<String, JsonNode> fields) {
             this.owner = owner;
@@ -186,7 +189,8 @@ public final class BindingScope {
         boolean isNew = !loaded.containsKey(value);
         Unknown kept = unknown.get(isNew ? previous : value);
         if (kept != null && kept.owner == owner) {
-            kept.written = true;
+            kept.written |= !isNew;
+            kept.inherited |= isNew;
             for (Map.Entry<String, JsonNode> field : kept.fields.entrySet()) {
                 json().writeFieldName(field.getKey());
                 TREES.writeTree(json(), field.getValue());
@@ -198,14 +202,17 @@ public final class BindingScope {
         }
     }
 
-    /** Fails if an object with unknown data is gone, and a new object of its class may be its changed copy. */
+    /**
+     * Fails if it is unclear whether a new object is the changed copy of one with unknown data: the old object is gone
+     * without an heir, or has an heir although it is still stored.
+     */
     public void requireNothingLost() {
         for (Unknown each : unknownInOrder) {
-            if (!each.written && created.contains(each.owner)) {
+            if (each.written ? each.inherited : !each.inherited && created.contains(each.owner)) {
                 each.fields.forEach((field, value) -> {
                     if (!isEmpty(value)) {
                         throw each.owner.unknownField(
-                                field, "the command replaces an object, and would lose its field ");
+                                field, "the command replaces an object, and would lose or repeat its field ");
                     }
                 });
             }

@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,7 +27,15 @@ final class ContainerBinding extends Binding {
     private static final String FROZEN = "FROZEN_";
 
     private static final Pattern IMMUTABLE = Pattern.compile("Immutable|Unmodifiable|Empty|Singleton");
-    private static final Pattern ORDINARY = Pattern.compile("(java|kotlin)\\.(?!.*(Identity|Weak|Priority|Delay)).*");
+    /**
+     * The classes, with their views, whose copy needs only the items and their order. Others have a capacity or their
+     * own way to compare, or can wrap such a collection.
+     */
+    private static final Pattern ORDINARY = Pattern.compile("kotlin\\..*|java\\.util\\.("
+            + "Hash|Linked|Tree|\\w*Enum|Array|Vector|Stack|Abstract|Immutable|\\w*KeyValue|Reverse|Sequenced"
+            + "|Collections\\$(Unmodifiable|Empty|Singleton|Copies|Synchronized\\w*List)"
+            + "|concurrent\\.(Concurrent|CopyOnWrite)).*");
+
     private static final Set<String> KINDS =
             Stream.of(ContainerKind.values()).map(Enum::name).collect(Collectors.toSet());
 
@@ -73,7 +83,7 @@ final class ContainerBinding extends Binding {
         }
         Class<?> type = value.getClass();
         boolean isView = type.getName().startsWith("java.") && type.getEnclosingClass() != null;
-        return !isView && !TRAITS.get(type).immutable;
+        return !isView && !TRAITS.get(type).immutable && !(value instanceof BlockingQueue);
     }
 
     @Override
@@ -108,11 +118,12 @@ final class ContainerBinding extends Binding {
         ContainerKind tree = ContainerKind.treeFor(value);
         boolean hasAccessOrder = value.getClass() == ContainerKind.MAP.type;
         boolean compares = tree == null && ContainerKind.hasComparator(value);
-        if (!refilled && !isResult && (compares || hasAccessOrder || !traits.ordinary)) {
+        boolean hides = tree == null && ContainerKind.hidesComparator(value);
+        if (!refilled && !isResult && (compares || hides || hasAccessOrder || !traits.ordinary)) {
             throw new UnstorableException("this " + value.getClass().getName() + " has an order or behaviour"
-                    + " that is not"
-                    + " stored. Create it in the initializer of a final field, in a class with a constructor without"
-                    + " parameters. Or copy it into a collection of java.util without a comparator");
+                    + " that is not stored. Use a plain list, set, map or deque of java.util, without a wrapper or a"
+                    + " capacity. For a comparator or your own class, create it in the initializer of a final field,"
+                    + " in a class with a constructor without parameters");
         } else if (!refilled
                 && compares
                 && (value instanceof Queue || usual == ContainerKind.TREE_SET || usual == ContainerKind.TREE_MAP)) {
@@ -161,8 +172,8 @@ final class ContainerBinding extends Binding {
         return value;
     }
 
-    /** Replaces the content of a collection that an initializer has created. */
-    void refill(Object container, JsonNode json, BindingScope in) {
+    /** Replaces the content of a collection that an initializer has created, and returns the new items. */
+    List<?> refill(Object container, JsonNode json, BindingScope in) {
         List<?> items = readItems(json, in);
         if (container instanceof Map<?, ?> map) {
             map.clear();
@@ -174,6 +185,29 @@ final class ContainerBinding extends Binding {
             ((Collection<Object>) container).addAll(items);
         }
         requireAll(container, items);
+        if (in.use == BindingScope.Use.CHECK
+                && ContainerKind.hasComparator(container)
+                && !items.equals(new ArrayList<>(ContainerKind.itemsOf(container)))) {
+            throw new UnstorableException("its copy would have another order. Use the same comparator in each"
+                    + " constructor, and change no value that it reads while the item is in the collection");
+        }
+        return items;
+    }
+
+    /**
+     * Returns whether a view or immutable collection of an initializer has the stored items. The {@code equals} of a
+     * user's class can ignore its data, so such an item must be the very object that was read into another field.
+     */
+    boolean shows(Object initial, Object stored, List<?> refilledItems) {
+        Set<Object> read = Collections.newSetFromMap(new IdentityHashMap<>());
+        read.addAll(refilledItems);
+        List<?> items = new ArrayList<>(ContainerKind.itemsOf(initial));
+        for (int i = 0; i < items.size(); i++) {
+            if (!FieldsBinding.isValue(parts.get(i % parts.size())) && !read.contains(items.get(i))) {
+                return false;
+            }
+        }
+        return initial.equals(stored) || items.equals(new ArrayList<>(ContainerKind.itemsOf(stored)));
     }
 
     static @Nullable ContainerKind kindNamed(@Nullable String name) {

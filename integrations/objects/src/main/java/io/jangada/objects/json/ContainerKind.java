@@ -20,6 +20,8 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -118,13 +120,24 @@ enum ContainerKind {
     }
 
     static boolean hasComparator(Object value) {
-        return orderOf(value) != null;
+        Object order = comparatorOf(value);
+        return order != null && !order.equals(Comparator.naturalOrder());
     }
 
-    /** Returns the class of the comparator, or null for the natural order. */
-    static @Nullable Class<?> orderOf(Object value) {
-        Object order = comparatorOf(value);
-        return order == null || order.equals(Comparator.naturalOrder()) ? null : order.getClass();
+    /** Returns the class of the comparator, {@code Comparable} for the natural order, or null if nothing sorts. */
+    static @Nullable Class<?> sortingOf(Object value) {
+        if (hasComparator(value)) {
+            return Objects.requireNonNull(comparatorOf(value)).getClass();
+        }
+        boolean sorts = value instanceof SortedMap || value instanceof SortedSet || value instanceof PriorityQueue;
+        return sorts ? Comparable.class : null;
+    }
+
+    /** Returns whether this is a wrapper of a set or map that compares its keys with a comparator. */
+    static boolean hidesComparator(Object value) {
+        Object keys = value instanceof Map<?, ?> map ? map.keySet() : value;
+        Spliterator<?> split = keys instanceof Set<?> set ? set.spliterator() : Spliterators.emptySpliterator();
+        return split.hasCharacteristics(Spliterator.SORTED) && split.getComparator() != null;
     }
 
     private static @Nullable Object comparatorOf(Object value) {

@@ -12,7 +12,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class FieldsBinding extends Binding {
     /**
      * @param refilled the class of the collection that the initializer of this final field creates, or null
-     * @param order the class of the comparator of that collection, or null
+     * @param order the {@linkplain ContainerKind#sortingOf sorting} of that collection
      */
     private record Part(
             String name,
@@ -65,7 +64,7 @@ final class FieldsBinding extends Binding {
             // A collection that two instances share belongs to a static field.
             if (initial != null && ContainerBinding.isRefillable(initial) && initial != get(field, factory.initial())) {
                 refilled = initial.getClass();
-                order = ContainerKind.orderOf(initial);
+                order = ContainerKind.sortingOf(initial);
             }
         }
         mutable |= !isFinal;
@@ -109,9 +108,9 @@ final class FieldsBinding extends Binding {
         for (Part part : parts.values()) {
             Object content = get(part.field, value);
             out.json().writeFieldName(part.name);
-            if (content != null && part.refilled != null && ContainerKind.orderOf(content) != part.order) {
-                throw new UnstorableException("each copy would have the comparator that the constructor without"
-                                + " parameters sets. Remove final, or use the same comparator")
+            if (content != null && part.refilled != null && ContainerKind.sortingOf(content) != part.order) {
+                throw new UnstorableException("each copy would have the order that the constructor without"
+                                + " parameters sets. Remove final, or use the same class and comparator")
                         .in(part.step);
             } else if (content != null && content.getClass() == part.refilled) {
                 try {
@@ -148,58 +147,57 @@ final class FieldsBinding extends Binding {
         return value;
     }
 
+    /** Restores the fields in the order in which initializers can refer to them: comparators and views come last. */
     private Object newObject(JsonNode json, BindingScope in) {
         Object object = factory.initial();
-        List<Runnable> assignments = new ArrayList<>();
+        List<Part> refills = new ArrayList<>();
+        List<Runnable> views = new ArrayList<>();
+        List<Object> refilledItems = new ArrayList<>();
         for (Part part : parts.values()) {
             JsonNode stored = json.get(part.name);
             if (stored == null && factory.initializes && in.use != BindingScope.Use.COMMAND) {
                 continue;
             } else if (stored != null && !stored.isNull() && part.refilled != null) {
-                try {
-                    ((ContainerBinding) part.binding).refill(requireNonNull(get(part.field, object)), stored, in);
-                } catch (UnstorableException e) {
-                    throw e.in(part.step);
-                }
-            } else {
-                Object value = stored == null ? part.binding.empty() : in.readPart(part.binding, stored, part.step);
-                assignments.add(() -> assign(part, object, value));
+                refills.add(part.order == null ? 0 : refills.size(), part);
+                continue;
+            }
+            Object value = stored == null ? part.binding.empty() : in.readPart(part.binding, stored, part.step);
+            Object initial = Modifier.isFinal(part.field.getModifiers()) ? get(part.field, object) : null;
+            if (part.binding instanceof OfTable || (initial != null && isSame(part.binding, initial, value))) {
+                continue;
+            } else if (isReadOnly(initial) && isReadOnly(value)) {
+                views.add(() -> {
+                    if (!((ContainerBinding) part.binding)
+                            .shows(requireNonNull(initial), requireNonNull(value), refilledItems)) {
+                        set(part.field, object, value);
+                    }
+                });
+            } else if (value != null || get(part.field, object) != null) {
+                set(part.field, object, value);
             }
         }
-        // A view that an initializer has created shows its content only after the refills.
-        assignments.forEach(Runnable::run);
+        for (Part part : refills) {
+            try {
+                Object container = requireNonNull(get(part.field, object));
+                refilledItems.addAll(((ContainerBinding) part.binding).refill(container, json.get(part.name), in));
+            } catch (UnstorableException e) {
+                throw e.in(part.step);
+            }
+        }
+        views.forEach(Runnable::run);
         return object;
     }
 
-    private static void assign(Part part, Object object, @Nullable Object value) {
-        if (part.binding instanceof OfTable) {
-            return;
-        } else if (Modifier.isFinal(part.field.getModifiers())) {
-            Object initial = get(part.field, object);
-            if (initial == value
-                    || (isValue(part.binding) && Objects.equals(initial, value))
-                    || shows(initial, value)) {
-                return;
-            }
-        }
-        set(part.field, object, value);
+    private static boolean isSame(Binding binding, Object initial, @Nullable Object stored) {
+        return initial == stored || (isValue(binding) && initial.equals(stored));
     }
 
-    private static boolean isValue(Binding binding) {
+    private static boolean isReadOnly(@Nullable Object value) {
+        return (value instanceof Collection || value instanceof Map) && !ContainerBinding.isRefillable(value);
+    }
+
+    static boolean isValue(Binding binding) {
         return binding instanceof OfScalar || binding instanceof OfEnum;
-    }
-
-    /** Returns whether an initial view or immutable collection has the stored items. */
-    private static boolean shows(@Nullable Object initial, @Nullable Object stored) {
-        return (initial instanceof Collection || initial instanceof Map)
-                && stored != null
-                && !ContainerBinding.isRefillable(initial)
-                && !ContainerBinding.isRefillable(stored)
-                && (initial.equals(stored) || itemsOf(initial).equals(itemsOf(stored)));
-    }
-
-    private static List<?> itemsOf(Object container) {
-        return new ArrayList<>(ContainerKind.itemsOf(container));
     }
 
     private Object newRecord(JsonNode json, BindingScope in) {

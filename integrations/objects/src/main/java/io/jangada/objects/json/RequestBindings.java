@@ -2,6 +2,7 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -47,10 +48,16 @@ public final class RequestBindings {
         return requireNonNull(request);
     }
 
-    /** Returns the JSON of the result of a request. */
+    /** Returns the JSON of the result of a request. It starts with a space, unlike that of the deprecated mode. */
     public byte[] writeResult(Object request, @Nullable Object result) {
-        return new BindingScope(BindingScope.Use.RESULT)
-                .write(resultOf(request), result, null, "the result", JsonOut.MAX_MESSAGE_BYTES);
+        byte[] json = new BindingScope(BindingScope.Use.RESULT)
+                .write(resultOf(request), result, null, "the result", JsonOut.MAX_MESSAGE_BYTES - 1);
+        return ByteBuffer.allocate(1 + json.length).put((byte) ' ').put(json).array();
+    }
+
+    /** Returns whether {@link #writeResult} has written the bytes from this offset. */
+    public static boolean isResult(byte[] bytes, int offset) {
+        return bytes.length > offset && bytes[offset] == ' ';
     }
 
     /** Returns the result in the bytes from this offset. */

@@ -60,6 +60,16 @@ final class RollbackTest {
             }
         }
 
+        /** Puts a new order in the place of the first one. */
+        record Renew(boolean removes, boolean archives) implements Command<One.Shop, Boolean> {
+            @Override
+            public Boolean applyTo(One.Shop shop, CommandContext context) {
+                One.Order old = requireNonNull(removes ? shop.orders.remove(1) : shop.orders.get(1));
+                shop.orders.put(1, new One.Order());
+                return archives && shop.orders.put(100, old) == null;
+            }
+        }
+
         record DoubleLines(int order) implements Command<One.Shop, Boolean> {
             @Override
             public Boolean applyTo(One.Shop shop, CommandContext context) {
@@ -342,6 +352,19 @@ final class RollbackTest {
                 group.start(0, Replicated.transactional(Four.Till::new).commands(Four.Settle.class));
 
         assertThat(failureOf(older.execute(new Four.Settle()))).hasMessageContaining("Open.voucher");
+    }
+
+    @Test
+    void newRowInheritsNothingFromARowThatIsRemovedOrKept() throws IOException {
+        group.start(0, two()).execute(new Two.Buy(1, null)).join();
+        Replicated<One.Shop> older = group.start(0, one().commands(One.Renew.class));
+
+        assertThat(List.of(new One.Renew(true, false), new One.Renew(false, true)))
+                .allSatisfy(renew -> assertThat(failureOf(older.execute(renew))).hasMessageContaining("Order.channel"));
+        older.execute(new One.Renew(true, true)).join();
+
+        Two.Shop shop = group.start(0, two()).read(state -> state).join();
+        assertThat(shop.orders.values()).extracting(order -> order.channel).containsExactly("web", "phone");
     }
 
     @Test

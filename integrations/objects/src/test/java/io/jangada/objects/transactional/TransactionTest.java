@@ -167,7 +167,7 @@ final class TransactionTest {
         Map<String, Script> rejected = Map.of(
                 "Declare Account sealed", (state, context) -> state.accounts.put("bo", new Savings()),
                 "Store its key", (state, context) -> state.accounts.put("bo", state.account("ana")),
-                "without a comparator",
+                "For a comparator",
                         (state, context) ->
                                 state.account("ana").tags = new TreeSet<>(Comparator.comparing(String::length)),
                 "more than 1048576 bytes", (state, context) -> state.account("ana").note = "x".repeat(1 << 20),
