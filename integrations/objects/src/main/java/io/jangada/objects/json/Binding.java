@@ -43,8 +43,9 @@ public abstract class Binding {
     }
 
     static UnstorableException unknown(String name) {
-        return new UnstorableException("this release does not know " + name.substring(0, Math.min(name.length(), 200))
-                + ". Register it on the builder or add it to its class, and upgrade all members");
+        return new UnstorableException("the release that reads it does not know "
+                + name.substring(0, Math.min(name.length(), 200))
+                + ". If it is new, upgrade all members. Otherwise register it with commands, queries or onEvent");
     }
 
     /** An immutable value of Java. A number is read as any type of number that holds it exactly. */

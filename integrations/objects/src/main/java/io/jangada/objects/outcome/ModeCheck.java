@@ -21,8 +21,8 @@ public final class ModeCheck {
         }
         String writer = found == '1' ? "Replicated.builder" : "Replicated.transactional";
         return "The data was written with " + writer + ", and the other mode cannot use it. Start it with " + writer
-                + ", and skip no entry"
-                + (found == '1' ? ". To change the mode, use convertBackup on the builder" : "");
+                + (found == '1' ? ", or convert a backup with convertBackup on the builder" : "")
+                + ". Do not use skipEntries";
     }
 
     /** Reads the start of a snapshot, and throws an exception unless it has this format. */
