@@ -17,6 +17,7 @@ final class ArrayShape extends ValueShape {
     void write(Object value, JsonOut out) throws IOException {
         int length = Array.getLength(value);
         out.identities += length > 0 ? 1 : 0;
+        out.separations += length > 0 ? 0 : 1;
         if (value instanceof byte[] bytes) {
             out.json.writeBinary(bytes);
             for (int i = 0; out.mode == JsonOut.Mode.STATE && i < length; i++) {

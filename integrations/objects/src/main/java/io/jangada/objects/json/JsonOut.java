@@ -48,8 +48,11 @@ public final class JsonOut {
     /** True if the reader gets the immutable values of the original, so that shared ones are not multiplied. */
     boolean sharesImmutables;
 
-    /** Rises with each field that the schema lacks. The reader adds it, and it can make an immutable value mutable. */
-    long omittedFields;
+    /**
+     * Rises with each part of an immutable value by which a command could notice its sharing: a field that the reader
+     * adds, or an empty array. Each place gets its own copy of such a value, as from a snapshot.
+     */
+    long separations;
 
     private final LimitedBytes bytes;
     private final IdentityHashMap<Object, Written> numbers = new IdentityHashMap<>(2);
@@ -189,7 +192,7 @@ public final class JsonOut {
 
     private void writeNew(ValueShape shape, Object value, boolean numbered) throws IOException {
         long before = identities;
-        long omittedBefore = omittedFields;
+        long separationsBefore = separations;
         try {
             shape.write(value, this);
         } catch (UnstorableException e) {
@@ -197,7 +200,7 @@ public final class JsonOut {
         } catch (RuntimeException e) {
             throw new UnstorableException("writing it throws " + e, e);
         }
-        if (numbered && (identities != before || (sharesImmutables && omittedFields == omittedBefore))) {
+        if (numbered && (identities != before || (sharesImmutables && separations == separationsBefore))) {
             numbers.put(value, new Written(nextNumber, hash, identities != before));
         }
         // Immutable values count too, so that the numbers stay valid if a later version makes their class mutable.

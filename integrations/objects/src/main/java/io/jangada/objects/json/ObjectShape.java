@@ -77,7 +77,7 @@ final class ObjectShape extends ValueShape {
                     out.write(part.shape, content);
                 }
                 out.identities += Modifier.isFinal(part.field.getModifiers()) || !out.schema.test(part.line) ? 0 : 1;
-                out.omittedFields += out.schema.test(part.line) ? 0 : 1;
+                out.separations += out.schema.test(part.line) ? 0 : 1;
             } catch (UnstorableException e) {
                 throw e.in(part.step());
             }

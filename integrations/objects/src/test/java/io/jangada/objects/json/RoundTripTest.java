@@ -269,6 +269,20 @@ final class RoundTripTest {
         assertThat(copy.parcels.get(1).order.notes).isEmpty();
     }
 
+    record Upload(List<String[]> tags) {}
+
+    record Uploads(List<Upload> uploads) {}
+
+    /** Records compare arrays by identity, so {@code equals} shows whether two places share an empty one. */
+    @Test
+    void aRestoredCopySeparatesEmptyArraysAsASnapshotDoes() {
+        Upload upload = new Upload(List.<String[]>of(new String[0]));
+        Uploads original = new Uploads(List.of(upload, upload));
+        Uploads copy = (Uploads)
+                JsonOut.restoredCopy(new Shapes(element -> null).ofState(() -> original), original, JsonOut.ALL, 1_000);
+        assertThat(copy.uploads.get(0)).isNotEqualTo(copy.uploads.get(1));
+    }
+
     @Test
     void aCommandArrivesEqualOrIsRefusedForASharedObject() {
         for (int seed = 0; seed < Seeds.count(2_000); seed++) {
