@@ -74,7 +74,8 @@ final class CoordinationAutoConfiguration {
             return builder.alone().start();
         }
         BuilderSettings.set(PREFIX + ".client-tls", own.clientTls(), files -> builder.clientTls(tls(files, beans)));
-        boolean nodeIsTaken = beans.containsBean("jangadaNode") || beans.containsBean("jangadaHost");
+        boolean nodeIsTaken =
+                Stream.of("jangadaNode", "jangadaHost", "jangadaObject").anyMatch(beans::containsBean);
         MemberList list = nodeIsTaken ? null : new BuilderSettings(properties, listed, beans).memberList();
         if (!own.connectTo().isEmpty()) {
             builder.connectTo(own.connectTo());

@@ -255,6 +255,16 @@ class ListedStarterTest {
     }
 
     @Test
+    void aCoordinationLeavesTheListAndTheFolderToAnObject() {
+        try (var running = application(Teller.class, first, first)
+                .run("--jangada-coordination.connect-to=127.0.0.1:" + FreePorts.next())) {
+            assertThat(running.getBean(LongUnaryOperator.class).applyAsLong(1)).isEqualTo(6);
+            assertThat(running.containsBean("jangadaCoordinationHealthIndicator"))
+                    .isTrue();
+        }
+    }
+
+    @Test
     void aTransactionalObjectKeepsItsTablesAndPublishesItsEvents() throws InterruptedException {
         for (long before : List.of(0L, 6L)) {
             try (var running = application(Teller.class, first, first).run("--jangada-coordination.enabled=false")) {
