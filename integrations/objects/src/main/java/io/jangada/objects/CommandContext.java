@@ -6,8 +6,9 @@ import java.util.Random;
 /** The time, random numbers and events of one {@link Command}. Valid only during its call. */
 public interface CommandContext {
     /**
-     * Returns the time of this command, in whole milliseconds. It decreases only after a restore. In the transactional
-     * mode, it is the clock of the leader. Otherwise it is equal on all members.
+     * Returns the time of this command, in whole milliseconds. In the transactional mode, it is the clock of the
+     * leader. It decreases only after a restore, or if the clock of an earlier command was over a minute ahead. In the
+     * deprecated mode, it is equal on all members, and decreases only after a restore.
      */
     Instant now();
 

@@ -21,6 +21,9 @@ public final class TransactionRunner {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
     static final long MAX_EVENT_BYTES = 32 << 20;
     private static final int MAX_BATCH_COMMANDS = 256;
+    /** The time of commands waits for a clock that is slower by this much. After a larger error, it goes back. */
+    private static final long MAX_SKEW_MILLIS = 60_000;
+
     private static final int MAX_IN_FLIGHT = 8;
 
     /** With this many outcomes in flight, only a full batch is proposed. */
@@ -133,7 +136,9 @@ public final class TransactionRunner {
                 lastRequest = 0;
             }
             long clockMillis = surroundings.clock().epochMillis();
-            timeMillis = Math.max(clockMillis, Math.max(timeMillis, head.timeMillis()));
+            long latestMillis = Math.max(timeMillis, head.timeMillis());
+            timeMillis =
+                    latestMillis - clockMillis > MAX_SKEW_MILLIS ? clockMillis : Math.max(clockMillis, latestMillis);
             PendingWork work = PendingWork.requestAfter(committed, lastRequest);
             long timerMillis = PendingWork.firstTimerMillis(data);
             if (timerMillis != Long.MAX_VALUE && (work == null || !inherited.wasRunning(work))) {

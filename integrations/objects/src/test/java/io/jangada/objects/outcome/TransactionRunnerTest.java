@@ -27,8 +27,10 @@ final class TransactionRunnerTest {
 
     private final Scheduler time = new Scheduler();
     private final VirtualProcess process = new VirtualProcess(time);
+    private final long majorityMillis = process.epochMillis();
     private final OutcomeMachine machine = new OutcomeMachine();
     private final Deque<Proposal> proposals = new ArrayDeque<>();
+    private final List<Long> commandTimes = new ArrayList<>();
     private long index;
     private long logTerm = 1;
     private long sequence;
@@ -42,7 +44,7 @@ final class TransactionRunnerTest {
     }
 
     private long request(String letter) {
-        apply(SessionCommand.of(1, ++sequence, 0, process.epochMillis(), ("2C" + letter).getBytes(UTF_8)));
+        apply(SessionCommand.of(1, ++sequence, 0, majorityMillis, ("2C" + letter).getBytes(UTF_8)));
         return machine.version().requests.last();
     }
 
@@ -69,6 +71,7 @@ final class TransactionRunnerTest {
         TransactionRunner.Program program = (request, call, nowMillis) -> {
             String letter = new String(request, 2, 1, UTF_8);
             duringCommand.accept(letter);
+            commandTimes.add(nowMillis);
             var change = new TableSet.Change("t", "", (lettersIn(call.data) + letter).getBytes(UTF_8));
             return new CommandEffect(CommandEffect.reply(CommandEffect.RESULT, ""), List.of(change), List.of());
         };
@@ -141,6 +144,21 @@ final class TransactionRunnerTest {
         }
 
         assertThat(pauses).containsExactly(1_000L, 2_000L, 4_000L);
+    }
+
+    @Test
+    void theTimeOfCommandsWaitsForASmallErrorOfTheClockButNotForALargeOne() {
+        TransactionRunner runner = lead(1, letter -> {});
+        long day = Duration.ofDays(1).toMillis();
+        for (long shiftMillis : List.of(0L, -10_000L, day, -day)) {
+            process.shiftWallClock(shiftMillis);
+            request("a");
+            runner.wake();
+            commitNext();
+        }
+
+        assertThat(commandTimes.get(1)).isEqualTo(commandTimes.get(0));
+        assertThat(commandTimes.get(3)).isLessThan(commandTimes.get(0) + 10_000);
     }
 
     @Test
