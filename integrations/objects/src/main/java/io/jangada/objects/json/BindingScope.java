@@ -210,7 +210,7 @@ public final class BindingScope {
         for (Unknown each : unknownInOrder) {
             if (each.written ? each.inherited : !each.inherited && created.contains(each.owner)) {
                 each.fields.forEach((field, value) -> {
-                    if (!isEmpty(value)) {
+                    if (!isEmpty(value) || each.owner.hasInitializers()) {
                         throw each.owner.unknownField(
                                 field, "the command replaces an object, and would lose or repeat its field ");
                     }

@@ -31,7 +31,7 @@ final class ContainerBinding extends Binding {
      * The classes, with their views, whose copy needs only the items and their order. Others have a capacity or their
      * own way to compare, or can wrap such a collection.
      */
-    private static final Pattern ORDINARY = Pattern.compile("kotlin\\..*|java\\.util\\.("
+    private static final Pattern ORDINARY = Pattern.compile("kotlin\\.(?!.*WithDefault).*|java\\.util\\.("
             + "Hash|Linked|Tree|\\w*Enum|Array|Vector|Stack|Abstract|Immutable|\\w*KeyValue|Reverse|Sequenced"
             + "|Collections\\$(Unmodifiable|Empty|Singleton|Copies|Synchronized\\w*List)"
             + "|concurrent\\.(Concurrent|CopyOnWrite)).*");
@@ -123,7 +123,7 @@ final class ContainerBinding extends Binding {
             throw new UnstorableException("this " + value.getClass().getName() + " has an order or behaviour"
                     + " that is not stored. Use a plain list, set, map or deque of java.util, without a wrapper or a"
                     + " capacity. For a comparator or your own class, create it in the initializer of a final field,"
-                    + " in a class with a constructor without parameters");
+                    + " in a class with a constructor without parameters. To copy a Table, use a LinkedHashMap");
         } else if (!refilled
                 && compares
                 && (value instanceof Queue || usual == ContainerKind.TREE_SET || usual == ContainerKind.TREE_MAP)) {

@@ -8,6 +8,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,6 +92,11 @@ final class FieldsBinding extends Binding {
         }
     }
 
+    /** Returns whether an absent field can get another value than an empty one. */
+    boolean hasInitializers() {
+        return factory.initializes;
+    }
+
     UnstorableException unknownField(String field, String problem) {
         return new UnstorableException(problem + name + "." + field + ", which this release does not know. Upgrade all"
                 + " members. If you have removed the field, pass its name to discardFields on the builder");
@@ -110,7 +116,8 @@ final class FieldsBinding extends Binding {
             out.json().writeFieldName(part.name);
             if (content != null && part.refilled != null && ContainerKind.sortingOf(content) != part.order) {
                 throw new UnstorableException("each copy would have the order that the constructor without"
-                                + " parameters sets. Remove final, or use the same class and comparator")
+                                + " parameters sets. Remove final (in Kotlin, use var), or use the same class and"
+                                + " comparator")
                         .in(part.step);
             } else if (content != null && content.getClass() == part.refilled) {
                 try {
@@ -147,7 +154,9 @@ final class FieldsBinding extends Binding {
         return value;
     }
 
-    /** Restores the fields in the order in which initializers can refer to them: comparators and views come last. */
+    /**
+     * Restores plain fields, then collections in their declared order, then views, because these refer to the others.
+     */
     private Object newObject(JsonNode json, BindingScope in) {
         Object object = factory.initial();
         List<Part> refills = new ArrayList<>();
@@ -158,7 +167,7 @@ final class FieldsBinding extends Binding {
             if (stored == null && factory.initializes && in.use != BindingScope.Use.COMMAND) {
                 continue;
             } else if (stored != null && !stored.isNull() && part.refilled != null) {
-                refills.add(part.order == null ? 0 : refills.size(), part);
+                refills.add(part);
                 continue;
             }
             Object value = stored == null ? part.binding.empty() : in.readPart(part.binding, stored, part.step);
@@ -176,6 +185,7 @@ final class FieldsBinding extends Binding {
                 set(part.field, object, value);
             }
         }
+        refills.sort(Comparator.comparingInt(Part::position));
         for (Part part : refills) {
             try {
                 Object container = requireNonNull(get(part.field, object));

@@ -16,6 +16,7 @@ import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -96,7 +97,10 @@ final class RollbackTest {
         static final class Order {
             Two.Status status = Two.Status.OPEN;
             long cents;
+
+            @Nullable
             String channel = "web";
+
             final List<Two.Line> lines = new ArrayList<>();
         }
 
@@ -122,6 +126,14 @@ final class RollbackTest {
                 shop.settings.put("theme", "dark");
                 shop.owner = "ana";
                 return ++shop.sold;
+            }
+        }
+
+        record Anonymize() implements Command<Two.Shop, Boolean> {
+            @Override
+            public Boolean applyTo(Two.Shop shop, CommandContext context) {
+                shop.orders.computeIfAbsent(1L, any -> new Two.Order()).channel = null;
+                return true;
             }
         }
 
@@ -242,7 +254,8 @@ final class RollbackTest {
     void olderReleaseKeepsUnknownFieldsAndTables() throws IOException {
         group.start(0, one()).execute(new One.Buy(1)).join();
         Replicated<Two.Shop> newer = group.start(0, two());
-        assertThat(newer.read(shop -> List.of(requireNonNull(shop.orders.get(1L)).channel, shop.owner, shop.settings))
+        assertThat(newer.read(shop ->
+                                Arrays.asList(requireNonNull(shop.orders.get(1L)).channel, shop.owner, shop.settings))
                         .join())
                 .containsExactly("web", "unowned", Map.of("currency", "EUR"));
         assertThat(newer.execute(new Two.Buy(1, "gift")).join()).isEqualTo(2);
@@ -258,7 +271,8 @@ final class RollbackTest {
         assertThat(order.lines)
                 .containsExactly(
                         new Two.Line("tea", 1, null), new Two.Line("tea", 1, null), new Two.Line("cake", 1, "gift"));
-        assertThat(List.of(order.channel, order.cents, shop.owner, shop.sold)).containsExactly("phone", 10L, "ana", 3L);
+        assertThat(Arrays.asList(order.channel, order.cents, shop.owner, shop.sold))
+                .containsExactly("phone", 10L, "ana", 3L);
         assertThat(shop.stock).isEqualTo(Map.of("tea", new Two.Stock(-2, "top")));
         assertThat(shop.settings).isEqualTo(Map.of("currency", "EUR", "theme", "dark"));
 
@@ -365,6 +379,16 @@ final class RollbackTest {
 
         Two.Shop shop = group.start(0, two()).read(state -> state).join();
         assertThat(shop.orders.values()).extracting(order -> order.channel).containsExactly("web", "phone");
+    }
+
+    @Test
+    void emptyValueIsNotLostIfAnInitializerWouldReplaceIt() throws IOException {
+        group.start(0, two().commands(Two.Anonymize.class))
+                .execute(new Two.Anonymize())
+                .join();
+        Replicated<One.Shop> older = group.start(0, one().commands(One.Renew.class));
+
+        assertThat(failureOf(older.execute(new One.Renew(true, false)))).hasMessageContaining("Order.channel");
     }
 
     @Test
