@@ -17,7 +17,8 @@ final class ChangedBehaviorTest {
                 .lines()
                 .filter(line -> line.matches("[^# ].*"))
                 .toList();
-        String[] parts = SourceTree.read(SourceTree.root().resolve("CHANGELOG.md")).split("(?m)^#+ Action needed.*");
+        String[] parts =
+                SourceTree.read(SourceTree.root().resolve("CHANGELOG.md")).split("(?m)^#+ Action needed.*");
         assertThat(parts).hasSizeGreaterThan(1);
         String section = parts[1].split("(?m)^#")[0];
         assertThat(changes).allSatisfy(change -> assertThat(section).containsIgnoringWhitespaces(change));
