@@ -92,9 +92,10 @@ final class SlowCatchUpTest {
                 cluster.nodes().forEach(ServerNode::kill9);
 
                 cluster.nodes().get(0).start();
-                String last = written.get(written.size() - 1);
-                assertThat(etcdctl.call("get", "--consistency=s", "key").lines())
-                        .contains(last);
+                // The member answers alone. It may not have stored the commit of the latest values before the kill.
+                assertThat(etcdctl.call("get", "--consistency=s", "--print-value-only", "key")
+                                .strip())
+                        .matches(value -> value.isEmpty() || written.contains(value));
                 Thread.sleep(CATCH_UP.toMillis());
                 cluster.nodes().subList(1, 3).forEach(ServerNode::start);
                 cluster.awaitServing(LIMIT);
