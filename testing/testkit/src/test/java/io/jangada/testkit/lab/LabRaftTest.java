@@ -32,7 +32,9 @@ class LabRaftTest {
     /** A group of one server, with all its restarts. */
     private final class SingleServer {
         final LabNetwork network = new LabNetwork(time, new SimRandom(1), Trace.NONE);
-        final List<String> received = Collections.synchronizedList(new ArrayList<>());
+        /** The messages of the latest channel. The consumer of a killed server may still handle its last message. */
+        List<String> received = List.of();
+
         Persister persister = new Persister(0);
         private int starts;
 
@@ -48,8 +50,10 @@ class LabRaftTest {
 
         /** Returns a channel that is read only after {@code begin()}. */
         LabTime.Consumption channel(Consumer<ApplyMsg> consumer) {
+            List<String> messages = Collections.synchronizedList(new ArrayList<>());
+            received = messages;
             return time.consumption("consumer", message -> {
-                received.add(name(message));
+                messages.add(name(message));
                 consumer.accept(message);
             });
         }
@@ -119,7 +123,6 @@ class LabRaftTest {
             start(raft, 1, 100);
             single.awaitReceived(100);
             single.crash(raft);
-            single.received.clear();
             LabTime.Consumption unread = single.channel(message -> {});
             LabRaft again = single.make(unread);
             // It becomes the leader and answers although its channel is blocked.
@@ -178,7 +181,6 @@ class LabRaftTest {
             single.awaitReceived(27);
             single.crash(raft);
             assertThat(single.received).isEqualTo(commands(1, 27));
-            single.received.clear();
             int restored = (int) single.persister.snapshotIndex();
             assertThat(single.persister.readSnapshot()).isEqualTo(bytes("s" + restored));
             LabRaft again = single.makeRead();
@@ -294,7 +296,6 @@ class LabRaftTest {
                     .isInstanceOf(java.io.UncheckedIOException.class)
                     .hasMessageContaining("server 0 cannot open its log or snapshots");
             old.kill();
-            single.received.clear();
             LabRaft next = single.makeRead();
             awaitLeader(next);
             start(next, 6, 7);
