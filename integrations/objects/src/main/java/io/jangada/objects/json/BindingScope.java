@@ -203,8 +203,8 @@ public final class BindingScope {
     }
 
     /**
-     * Fails if it is unclear whether a new object is the changed copy of one with unknown data: the old object is gone
-     * without an heir, or has an heir although it is still stored.
+     * Fails if it is unclear whether a new object is the changed copy of one with unknown fields. Either the old object
+     * is gone and no new object got its fields, or a new object got them although the old one is still stored.
      */
     public void requireNothingLost() {
         for (Unknown each : unknownInOrder) {

@@ -21,7 +21,10 @@ public final class TransactionRunner {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
     static final long MAX_EVENT_BYTES = 32 << 20;
     private static final int MAX_BATCH_COMMANDS = 256;
-    /** The time of commands waits for a clock that is slower by this much. After a larger error, it goes back. */
+    /**
+     * If the clock is earlier than the time of the last command by at most this much, commands keep that time. If the
+     * difference is larger, they get the time of the clock.
+     */
     private static final long MAX_SKEW_MILLIS = 60_000;
 
     private static final int MAX_IN_FLIGHT = 8;
