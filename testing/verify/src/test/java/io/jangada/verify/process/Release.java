@@ -23,7 +23,8 @@ public enum Release {
     V0_3_0("0.3.0", "server/server", "io.jangada.server.command.ServerMain"),
     V0_4_0("0.4.0", "server/server", "io.jangada.server.command.ServerMain"),
     V0_5_0("0.5.0", "server/server", "io.jangada.server.command.ServerMain"),
-    V0_6_0("0.6.0", "server/server", "io.jangada.server.command.ServerMain");
+    V0_6_0("0.6.0", "server/server", "io.jangada.server.command.ServerMain"),
+    V0_7_0("0.7.0", "server/server", "io.jangada.server.command.ServerMain");
 
     /** Each release logs these words if a peer sends a frame or message that it cannot decode. */
     public static final String UNREADABLE_MESSAGE = "because of malformed input";
