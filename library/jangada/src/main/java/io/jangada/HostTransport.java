@@ -13,39 +13,31 @@ import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
-import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.node.SharedTransport;
 import io.jangada.transport.PeerFrames;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The transport of a host. A custom transport knows only the base messages, so it gets each {@link ReplicaMessage} as a
  * frame in the command of a {@link ForwardRequest}.
  *
  * @param nests whether the transport is a custom one. All hosts can receive nested messages
- * @param extensible the peers that read extensible frames. Only those frames carry the applied index
  */
 @ReadsExtensions
-record HostTransport(Transport transport, boolean nests, Set<NodeId> extensible) implements Transport {
-    /** No leader has this term, so no real request has it, and an older version does not append the command. */
+record HostTransport(Transport transport, boolean nests) implements Transport {
+    /** No leader has this term, so no real request has it. */
     private static final long NO_TERM = 0;
 
     private static final long NESTED_ID = -2;
 
-    HostTransport(Transport transport, boolean nests) {
-        this(transport, nests, ConcurrentHashMap.newKeySet());
-    }
-
     @Override
     public void send(GroupId group, Message message) {
         if (nests && message instanceof ReplicaMessage envelope) {
-            byte[] frame = envelope.message() instanceof HeartbeatResponse && extensible.contains(message.to())
+            // Only an extensible frame carries the applied index.
+            byte[] frame = envelope.message() instanceof HeartbeatResponse
                     ? OutgoingFrame.extensible(group, message).toBytes()
                     : PeerFrames.encode(group, message);
             transport.send(group, new ForwardRequest(message.from(), message.to(), NO_TERM, NESTED_ID, frame));
@@ -57,16 +49,6 @@ record HostTransport(Transport transport, boolean nests, Set<NodeId> extensible)
     @Override
     public void register(GroupId group, MessageReceiver receiver) {
         transport.register(group, new ForwardingReceiver(receiver) {
-            @Override
-            public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
-                if (features.contains(PeerFeature.APPLIED_INDEX)) {
-                    extensible.add(peer);
-                } else {
-                    extensible.remove(peer);
-                }
-                super.peerConnected(peer, incarnation, features);
-            }
-
             @Override
             public void receive(Message message) {
                 receiver.receive(unnest(message));

@@ -7,10 +7,8 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -54,8 +52,8 @@ public final class LocalNetwork {
                 for (Connection other : connections.values()) {
                     MessageReceiver peer = other.receivers.get(group);
                     if (other != this && peer != null) {
-                        receiver.peerConnected(other.self, other.incarnation, Set.of(PeerFeature.values()));
-                        peer.peerConnected(self, incarnation, Set.of(PeerFeature.values()));
+                        receiver.peerConnected(other.self, other.incarnation);
+                        peer.peerConnected(self, incarnation);
                     }
                 }
             }

@@ -100,7 +100,6 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
      *   <li>If its leadership moves first, it forwards them to the next leader. They stay together if they fit into one
      *       message: 4,096 commands, and the larger of {@code maxCommandBytes} and {@code maxAppendBytes}. Otherwise
      *       other commands can come between them, as in the batch of a follower.
-     *   <li>A leader without ordered commands (before release 0.6.0) gets single commands, so others can come between.
      *   <li>If this node led at the call, commands that are lost from the log of a deposed leader fail with a
      *       {@link io.jangada.api.error.NotLeaderException}.
      * </ul>
@@ -304,7 +303,7 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
      * acknowledged before this call. Commands continue meanwhile. A member that is silent for the request timeout is
      * missing in the result.
      *
-     * <p>All members are missing if this node supplies no digests, or if the leader runs a release before 0.5.0.
+     * <p>All members are missing if this node supplies no digests.
      *
      * @param timeout the time until the future fails. Each member reads its whole state
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
@@ -315,7 +314,7 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
 
     /**
      * Asks all members except witnesses for their {@link StateMachine#stateMachineVersion}, and returns the lowest. A
-     * member has version 0 if it does not answer within the request timeout, or runs a release before 0.5.0. The future
+     * member has version 0 if it does not answer within the request timeout. The future
      * fails as that of {@link #readBarrier} does.
      *
      * @throws UnsupportedOperationException if this class of nodes does not implement the method

@@ -12,7 +12,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.role.Roles;
 import io.jangada.core.step.Effects;
@@ -127,10 +126,9 @@ public final class Raft {
      * only if an answer or a write is overdue, so the result is {@link Long#MAX_VALUE} while it awaits none. The result
      * is valid until the next step, or until a result of {@code inContact} changes.
      *
-     * <p>A leader does not check that its last commit notice has arrived, because a follower asks for a missing one. If
-     * a member runs a release before 0.7.0, omit ticks only while {@link #checkIdle} is true.
+     * <p>A leader does not check that its last commit notice has arrived, because a follower asks for a missing one.
      *
-     * @param inContact as for {@link #checkIdle}
+     * @param inContact tests whether the caller has current {@linkplain #contact contact} with a peer
      */
     public long nextDeadline(Predicate<NodeId> inContact, long nowNanos) {
         return roles.deadlineNanos(inContact, nowNanos);
@@ -237,16 +235,6 @@ public final class Raft {
         return roles.rejectedBy();
     }
 
-    /** Returns whether the latest connection of a peer has reported this feature. */
-    public boolean hasReported(NodeId peer, PeerFeature feature) {
-        return roles.hasReported(peer, feature);
-    }
-
-    /** Returns the other members whose latest connection was from a version without this feature. */
-    public List<NodeId> membersWithout(PeerFeature feature) {
-        return roles.membersWithout(feature);
-    }
-
     /**
      * Returns for how long the disk has hung, or {@link DiskStall#NONE}. While the disk hangs, this node neither leads
      * nor votes.
@@ -271,21 +259,10 @@ public final class Raft {
     }
 
     /**
-     * Returns whether this node has no periodic work other than heartbeats. The caller may then omit {@link Event.Tick}
-     * until the next step, or until a result of {@code inContact} changes. A leader becomes idle only after a heartbeat
-     * round that follows a call of this method.
-     *
-     * @param inContact tests whether the caller has current {@linkplain #contact contact} with a peer
-     */
-    public boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
-        return roles.checkIdle(inContact, nowNanos);
-    }
-
-    /**
      * Returns whether this node leads, and needs its own heartbeats only to detect lost messages. The caller may then
      * delay {@link Event.Tick} by less than an election timeout.
      *
-     * @param inContact as for {@link #checkIdle}
+     * @param inContact as for {@link #nextDeadline(Predicate, long)}
      */
     public boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
         return roles.isSteady(inContact, nowNanos);

@@ -227,14 +227,13 @@ class DamagedNodeTest {
         assertThat(first.promised()).isEqualTo(PROMISED);
     }
 
-    /** Released versions mark their vote as doubtful after an unfinished write. */
     @Test
     void aMajorityIsEnoughAfterUnfinishedWrites() {
         Core core = withoutEnd(new Promised(NOWHERE, END));
         stand(core);
-        core.receive(new PreVoteResponse(A, ME, 5, 4, true, true));
+        core.receive(new PreVoteResponse(A, ME, 5, 4, true));
         core.expectRole(RoleName.CANDIDATE, 5);
-        core.receive(new VoteResponse(A, ME, 5, true, true));
+        core.receive(new VoteResponse(A, ME, 5, true));
         core.sync();
         core.expectRole(RoleName.LEADER, 5);
     }

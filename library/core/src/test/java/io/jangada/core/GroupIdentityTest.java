@@ -27,23 +27,18 @@ class GroupIdentityTest {
         return core.raft.status().currentMembership();
     }
 
-    /** Members with an older version cannot read a membership with an identity. */
     @Test
-    void theLeaderSetsTheIdentityWhenAllMembersCanReadIt() {
+    void theLeaderSetsTheIdentityWhenAllMembersHaveConnected() {
         Core core = Core.settledLeaderOfFolder(FOLDER);
-        core.step(new Event.PeerConnected(A, 0x222, true));
-        core.step(new Event.PeerConnected(B, 0x333, false));
+        core.step(new Event.PeerConnected(A, 0x222));
         core.timeOut();
-        assertThat(membership(core).infoOf(B).incarnation()).isEqualTo(0x333);
         assertThat(membership(core).identity()).isZero();
-        core.sync();
-        core.receive(AppendResponse.matched(A, Core.ME, 5, 5));
-        core.step(new Event.PeerConnected(B, 0x333, true));
+        core.step(new Event.PeerConnected(B, 0x333));
         core.timeOut();
         assertThat(membership(core).identity()).isEqualTo(ALL_FOLDERS);
     }
 
-    /** The removed node may have an older version, which cannot read the entry that sets the identity. */
+    /** The removed node may run the last release, which cannot read all entries of an upgraded group. */
     @Test
     void aRemovedNodeReceivesNoEntryAfterItsRemoval() {
         Core core = Core.settledLeader();
@@ -73,8 +68,8 @@ class GroupIdentityTest {
 
     private static long chosenBy(long leaderFolder, long secondFolder, long thirdFolder) {
         Core core = Core.settledLeaderOfFolder(leaderFolder);
-        core.step(new Event.PeerConnected(A, secondFolder, true));
-        core.step(new Event.PeerConnected(B, thirdFolder, true));
+        core.step(new Event.PeerConnected(A, secondFolder));
+        core.step(new Event.PeerConnected(B, thirdFolder));
         core.timeOut();
         return membership(core).identity();
     }
@@ -93,8 +88,8 @@ class GroupIdentityTest {
     @Test
     void aChangeOfTheMembersKeepsTheIdentity() {
         Core core = Core.settledLeaderOfFolder(FOLDER);
-        core.step(new Event.PeerConnected(A, 0x222, true));
-        core.step(new Event.PeerConnected(B, 0x333, true));
+        core.step(new Event.PeerConnected(A, 0x222));
+        core.step(new Event.PeerConnected(B, 0x333));
         core.timeOut();
         core.sync();
         core.receive(AppendResponse.matched(A, Core.ME, 5, 5));

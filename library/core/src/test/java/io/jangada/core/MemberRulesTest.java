@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.Recovered;
 import io.jangada.core.membership.MembershipLog;
-import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ChangeResponse;
@@ -48,7 +47,6 @@ import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -95,7 +93,7 @@ class MemberRulesTest {
     @Test
     void aReplicaOfAnotherFolderReplacesNoMember() {
         Core core = Core.settledLeader();
-        core.step(new Event.PeerConnected(A, 12, true));
+        core.step(new Event.PeerConnected(A, 12));
         core.receive(new ReplicaMessage(new ReplicaNotice(A, ME), ReplicaIncarnation.of(99, 1), 0));
         assertThat(matchOfA(core)).isEqualTo(4);
     }
@@ -104,7 +102,7 @@ class MemberRulesTest {
     void onlyAPeerWhoseGroupIsKnownIsAskedAboutARemoval() {
         Core core =
                 with(new Membership(List.of(ME, A, B), List.of(), List.of(), new TreeMap<>(), new TreeMap<>(), 7), 0);
-        core.step(new Event.PeerConnected(A, 0, true));
+        core.step(new Event.PeerConnected(A, 0));
         assertThat(core.after(1_000).messages())
                 .filteredOn(RemovalQuery.class::isInstance)
                 .containsExactly(new RemovalQuery(ME, A));
@@ -140,10 +138,10 @@ class MemberRulesTest {
     @Test
     void aLeaderForgetsTheLogOfAReplacedFolder() {
         Core core = Core.settledLeader();
-        core.step(new Event.PeerConnected(A, 12, true));
-        core.step(new Event.PeerConnected(A, 12, true));
+        core.step(new Event.PeerConnected(A, 12));
+        core.step(new Event.PeerConnected(A, 12));
         assertThat(matchOfA(core)).isEqualTo(4);
-        core.step(new Event.PeerConnected(A, 13, true));
+        core.step(new Event.PeerConnected(A, 13));
         assertThat(matchOfA(core)).isZero();
     }
 
@@ -160,17 +158,6 @@ class MemberRulesTest {
         assertThat(replaced.warnings()).singleElement().asString().contains("cannot take part");
         assertThat(matchOfA(core)).isZero();
         assertThat(core.step(new Event.LeaseRead(List.of(3L))).readReady()).isEmpty();
-    }
-
-    @Test
-    void anOlderVersionGetsNoLogWithAReturnedReplica() {
-        Core core = Core.recovered(
-                Recovered.NOTHING,
-                Membership.ofVoters(Map.of(ME, folder(11), A, folder(12), B, folder(ReplicaIncarnation.of(13, 1)))));
-        Message append = new AppendRequest(ME, A, 4, 0, 0, List.of(), 0);
-        assertThat(core.raft.address(append)).isEqualTo(append);
-        core.step(new Event.PeerFeatures(A, Set.of()));
-        assertThat(core.raft.address(append)).isInstanceOf(ReplicaMessage.class);
     }
 
     @Test
@@ -215,7 +202,7 @@ class MemberRulesTest {
     }
 
     private static boolean believes(Core core, long term, long index, Source source) {
-        core.step(new Event.PeerConnected(A, 12, true));
+        core.step(new Event.PeerConnected(A, 12));
         core.after(1_000);
         core.receive(new RemovalReport(A, ME, term, index, source));
         return core.raft.isRemoved();

@@ -15,11 +15,9 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A leader has added a learner with entry 5. It promotes the learner only while its state machine works. */
@@ -29,7 +27,7 @@ class MemberStatesTest {
     private final Core core = Core.settledLeader();
 
     MemberStatesTest() {
-        core.step(new Event.PeerFeatures(LEARNER, Set.of(PeerFeature.values())));
+        core.step(new Event.PeerConnected(LEARNER, 0));
         change(new MembershipStep.AddLearner(LEARNER, MemberInfo.UNKNOWN));
         commit();
     }
@@ -99,7 +97,7 @@ class MemberStatesTest {
     @Test
     void aLearnerThatHasRestartedMustReportAgain() {
         report(200, 5);
-        core.step(new Event.PeerConnected(LEARNER, 0, true));
+        core.step(new Event.PeerConnected(LEARNER, 0));
         commit();
         assertThat(promotes()).isFalse();
         report(200, 5);

@@ -18,11 +18,9 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -43,9 +41,8 @@ class PeerHistoriesTest {
                 Map.of(ME, info.withIncarnation(own), A, info.withIncarnation(ofA), B, info.withIncarnation(ofB))));
     }
 
-    private void connect(long incarnation, PeerFeature... features) {
-        core.step(new Event.PeerFeatures(A, Set.of(features)));
-        core.step(new Event.PeerConnected(A, incarnation, true));
+    private void connect(long incarnation) {
+        core.step(new Event.PeerConnected(A, incarnation));
     }
 
     private void notice(Membership members) {
@@ -58,7 +55,7 @@ class PeerHistoriesTest {
         return core.raft.status().lastIndex() > last;
     }
 
-    /** Sends heartbeats as A, and answers only the queries that an older release knows. */
+    /** Sends heartbeats as A, and answers only the founding queries. */
     private void leadWithoutNotices(int heartbeats) {
         for (int i = 0; i < heartbeats; i++) {
             core.now += 100 * Core.MS;
@@ -70,7 +67,7 @@ class PeerHistoriesTest {
 
     @Test
     void aLeaderIsAskedForItsNoticeFirst() {
-        connect(22, PeerFeature.values());
+        connect(22);
         assertThat(core.receive(Core.append(1, 1, 1, 1)).messages())
                 .anyMatch(message -> message instanceof HistoryNotice notice && notice.asks());
         assertThat(takesEntry()).isFalse();
@@ -80,7 +77,7 @@ class PeerHistoriesTest {
 
     @Test
     void anotherGroupGetsNoVoteAndNoFollowerAndOneWarning() {
-        connect(44, PeerFeature.values());
+        connect(44);
         notice(THEIRS);
         core.now += 10_000 * Core.MS;
         assertThat(core.receive(new PreVoteRequest(A, ME, 9, 9, 8)).warnings()).hasSize(1);
@@ -92,11 +89,11 @@ class PeerHistoriesTest {
 
     @Test
     void aProofHoldsOnlyForOneDataFolder() {
-        connect(22, PeerFeature.values());
+        connect(22);
         notice(OURS);
-        connect(22, PeerFeature.values());
+        connect(22);
         assertThat(takesEntry()).isTrue();
-        connect(44, PeerFeature.values());
+        connect(44);
         assertThat(takesEntry()).isFalse();
     }
 
@@ -109,8 +106,8 @@ class PeerHistoriesTest {
     }
 
     @Test
-    void anOlderLeaderNeedsNoNotice() {
-        connect(22, PeerFeature.GROUP_IDENTITY);
+    void aTransportNeedNotReportIncarnations() {
+        connect(0);
         assertThat(takesEntry()).isTrue();
     }
 
@@ -122,11 +119,9 @@ class PeerHistoriesTest {
     }
 
     @Test
-    void aTransportMayReportAllFeaturesForAnOlderLeader() {
-        connect(22, PeerFeature.values());
-        leadWithoutNotices(2);
+    void aLeaderThatSendsNoNoticeIsNeverFollowed() {
+        connect(22);
+        leadWithoutNotices(50);
         assertThat(takesEntry()).isFalse();
-        leadWithoutNotices(8);
-        assertThat(takesEntry()).isTrue();
     }
 }

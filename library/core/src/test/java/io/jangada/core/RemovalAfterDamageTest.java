@@ -31,7 +31,7 @@ class RemovalAfterDamageTest {
         Membership configured = Membership.ofVoters(Map.of(ME, folder(11), A, folder(12), B, folder(13)));
         LogState log = new LogState(new HardState(4, NodeId.NONE), 11, 12, 3, List.of(new TermStart(11, 4)), List.of());
         Core core = Core.recovered(new Recovered(log, 0), configured, 11);
-        core.step(new Event.PeerConnected(A, 12, true));
+        core.step(new Event.PeerConnected(A, 12));
         core.after(1_000);
 
         core.receive(new RemovalReport(A, ME, 4, 7, Source.NON_LEADER));
@@ -55,7 +55,7 @@ class RemovalAfterDamageTest {
                 List.of(new TermStart(11, 4)),
                 List.of(new MembershipAt(12, all)));
         Core core = Core.recovered(new Recovered(log, older, 5), Membership.NONE, 11);
-        core.step(new Event.PeerConnected(A, 12, true));
+        core.step(new Event.PeerConnected(A, 12));
         core.after(1_000);
 
         core.receive(new RemovalReport(A, ME, 4, 7, Source.NON_LEADER));

@@ -169,12 +169,11 @@ class SpaceTest {
     @Test
     void aRejectionWakesAnIdleLeaderBecauseItsReportsMayBeOutdated() {
         Core core = Core.settledLeader();
-        core.raft.checkIdle(peer -> true, core.now);
         core.read(3);
         core.receive(new HeartbeatResponse(A, ME, 5, 1, 4, 4, HeartbeatResponse.NO_SPACE));
         core.receive(new HeartbeatResponse(B, ME, 5, 1, 4, 4, HeartbeatResponse.NO_SPACE));
-        assertThat(core.raft.checkIdle(peer -> true, core.now)).isTrue();
+        assertThat(core.raft.isSteady(peer -> true, core.now)).isTrue();
         assertThat(core.propose(7).refused()).containsExactly(new Effects.Refused(7, Refusal.NO_SPACE, ME));
-        assertThat(core.raft.checkIdle(peer -> true, core.now)).isFalse();
+        assertThat(core.raft.isSteady(peer -> true, core.now)).isFalse();
     }
 }

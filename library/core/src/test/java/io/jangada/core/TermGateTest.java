@@ -169,9 +169,9 @@ class TermGateTest {
         boolean yes = random.nextBoolean();
         return switch (random.nextInt(15)) {
             case 0 -> new PreVoteRequest(from, ME, term, a, b);
-            case 1 -> new PreVoteResponse(from, ME, term, a, yes, random.nextBoolean());
+            case 1 -> new PreVoteResponse(from, ME, term, a, yes);
             case 2 -> new VoteRequest(from, ME, term, a, b);
-            case 3 -> new VoteResponse(from, ME, term, yes, random.nextBoolean());
+            case 3 -> new VoteResponse(from, ME, term, yes);
             case 4 -> new HeartbeatRequest(from, ME, term, a, b);
             case 5 -> new HeartbeatResponse(from, ME, term, a, b);
             case 6 -> new AppendResponse(from, ME, term, yes, a, b, c, random.nextBoolean());

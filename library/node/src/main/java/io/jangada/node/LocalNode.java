@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.api.GroupId;
 import io.jangada.api.Leadership;
 import io.jangada.api.MetricsListener;
@@ -93,6 +94,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final LeaderExit exit;
     private final Standing standing;
     private final ReplicaChecks checks;
+    private final Supplier<ReleaseSurvey> releases;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeWiring<R> parts) {
@@ -106,6 +108,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.lifecycle = parts.lifecycle;
         this.writer = parts.writer;
         this.checks = parts.checks;
+        this.releases = parts.releases;
         this.callbacks = parts.workers.callbacks();
         this.exit = new LeaderExit(this, clock);
         this.standing = parts.standing;
@@ -345,6 +348,15 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     @Override
     public CompletableFuture<Map<NodeId, Integer>> stateMachineVersions() {
         return checks.versions(writer::read);
+    }
+
+    /**
+     * Returns whether all members have run this release of Jangada at one moment after this call. Until then, the group
+     * must store nothing that the last release cannot read. The result is false if a member is silent for the request
+     * timeout, as one of release 0.7.0 is. The future fails as that of {@link #readBarrier} does.
+     */
+    public CompletableFuture<Boolean> allMembersUpgraded() {
+        return checks.upgraded(releases, writer::read);
     }
 
     @Override

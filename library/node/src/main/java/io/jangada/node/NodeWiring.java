@@ -17,6 +17,7 @@ import static io.jangada.node.duty.DutySlot.onUse;
 import static io.jangada.node.duty.DutySlot.when;
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
 import io.jangada.api.spi.Clock;
@@ -86,6 +87,7 @@ final class NodeWiring<R extends @Nullable Object> {
     final Standing standing;
     final @Nullable PeerSurvey survey;
     final ReplicaChecks checks;
+    final DutySlot<ReleaseSurvey> releases;
     final NodeLoop<R> loop;
     final NodeLifecycle<R> lifecycle;
     final InboxWriter<R> writer;
@@ -115,6 +117,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 when(() -> survey != null, () -> requireNonNull(survey)),
                 always(checks).receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY),
                 versions.receiving(VERSION_QUERY, VERSION),
+                releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
                 clocks.receiving(CLOCK_QUERY, CLOCK),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))
                         .receiving(SKIP_QUERY, SKIP),
@@ -166,6 +169,7 @@ final class NodeWiring<R extends @Nullable Object> {
                         new PeerSurvey.Parts(standing, connections, workers.marks(), inbox, applier, clock, successor));
         ComparisonBudget budget = host == null ? new ComparisonBudget() : host.budget();
         this.versions = onUse(() -> new VersionSurvey(workers.digests().version(), firstId));
+        this.releases = onUse(() -> new ReleaseSurvey(firstId));
         this.checks = new ReplicaChecks(
                 config::current, workers.digests(), partsOfChecks(ports.snapshots(), budget), versions, firstId);
         this.driver =

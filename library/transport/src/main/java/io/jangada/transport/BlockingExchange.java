@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.api.internal.SafeText;
 import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.tls.TlsSetup;
@@ -104,7 +105,7 @@ record BlockingExchange(InetSocketAddress node, int timeoutMillis) {
             throw new SocketTimeoutException(SafeText.escape(answer.text()));
         }
         if (code == RefusalReason.OTHER_CLUSTER.code() || code == RefusalReason.WRONG_RECEIVER.code()) {
-            throw new IOException("it runs an older version, which does not report its members to peers");
+            throw new IOException(ReleaseNumber.tooOld("it"));
         }
         if (!answer.isAccepted()) {
             throw new IOException("it refuses this node: " + SafeText.escape(answer.text()));

@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.message.HeartbeatResponse;
@@ -102,12 +103,20 @@ final class IncomingConnection extends ByteToMessageDecoder {
         try {
             if (decoder == null) {
                 greet(ctx, in);
+            } else if (isTooOld(peer)) {
+                close(ReleaseNumber.tooOld("node " + peer));
             } else {
                 readFrames(decoder, in);
             }
         } catch (MalformedFrameException e) {
             malformed(ctx, TransportContext.describe(e));
         }
+    }
+
+    /** A greeting has no release, so only the answer to the opposite connection shows it. */
+    private boolean isTooOld(NodeId sender) {
+        PeerLink link = peers.find(sender);
+        return link != null && link.isTooOld();
     }
 
     private void greet(ChannelHandlerContext ctx, ByteBuf in) throws MalformedFrameException {
@@ -151,6 +160,10 @@ final class IncomingConnection extends ByteToMessageDecoder {
         }
         if (refusal == null) {
             refusal = rules.check(greeting);
+        }
+        if (refusal == null && isTooOld(greeting.sender())) {
+            refusal = new GreetingCheck.Refusal(
+                    RefusalReason.UNSUPPORTED_VERSION, ReleaseNumber.tooOld("node " + greeting.sender()));
         }
         if (refusal == null) {
             refusal = all.refusalOfCopy(greeting, this);

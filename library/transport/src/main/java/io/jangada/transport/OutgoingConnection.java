@@ -1,8 +1,8 @@
 package io.jangada.transport;
 
+import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Greeting;
@@ -52,6 +52,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     private @Nullable SendQueue queue;
     private @Nullable ScheduledFuture<?> replyTimeout;
     private boolean accepted;
+    private boolean tooOld;
     private Refusal refusal = Refusal.NONE;
     private boolean ending;
     private long peerIncarnation;
@@ -72,28 +73,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         if (sendQueue == null) {
             throw new IllegalStateException("message for node " + peer + " was sent before its connection was ready");
         }
-        if (announcement.extensible()) {
-            sendQueue.add(frame);
-        } else if (frame.namesReplicas() && !announcement.features().contains(PeerFeature.REPLICAS)) {
-            dropForOlderPeer(frame);
-        } else {
-            sendQueue.add(OutgoingFrame.of(frame.group(), frame.message()));
-        }
-    }
-
-    private void dropForOlderPeer(OutgoingFrame frame) {
-        context.counters().droppedNotConnected.increment();
-        context.throttle()
-                .log(
-                        "replicas " + peer,
-                        1,
-                        suffix -> LOG.warn(
-                                "group {} sends nothing to node {}: the group has returned to a host, and that node"
-                                        + " runs an older version, which does not support this. Upgrade it{}",
-                                frame.group(),
-                                peer,
-                                suffix));
-        context.receivers().notSent(frame.group(), frame.message());
+        sendQueue.add(frame);
     }
 
     /** Writes the queued messages now, including a delayed commit notice. */
@@ -109,13 +89,17 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         return peerIncarnation;
     }
 
-    /** Returns the features and groups in the answer of the peer. */
+    /** Returns the release and the groups in the answer of the peer. */
     Announcement announcement() {
         return announcement;
     }
 
     boolean isAccepted() {
         return accepted;
+    }
+
+    boolean isTooOld() {
+        return tooOld;
     }
 
     /** See {@link GreetingAnswer#isRefusalOfGroup}. */
@@ -215,13 +199,11 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         }
         peerIncarnation = reply.incarnation();
         announcement = reply.announcement();
-        String reasonToClose = reasonToClose();
+        tooOld = announcement.release() < ReleaseNumber.LAST;
+        String reasonToClose = tooOld ? ReleaseNumber.tooOld("node " + peer) : reasonToClose();
         if (reasonToClose != null) {
             end(ctx, reasonToClose);
             return;
-        }
-        if (queue != null && announcement.features().contains(PeerFeature.BATCHES)) {
-            queue.useBatches();
         }
         accepted = true;
         cancelTimeout();

@@ -51,6 +51,7 @@ final class PeerLink implements Dialer.Events {
     private Refusal refusal = Refusal.NONE;
 
     private volatile boolean trial = true;
+    private volatile boolean tooOld;
 
     private int failures;
     private int outages;
@@ -96,6 +97,11 @@ final class PeerLink implements Dialer.Events {
     /** Returns whether messages can be sent. Thread-safe. */
     boolean isReady() {
         return ready != null;
+    }
+
+    /** Returns whether the latest answer came from a release that cannot run beside this one. Thread-safe. */
+    boolean isTooOld() {
+        return tooOld;
     }
 
     /** Sends a message or drops it. Thread-safe; never blocks. */
@@ -154,6 +160,7 @@ final class PeerLink implements Dialer.Events {
                 failures == 0 ? "" : " (after " + failures + " failed attempts in " + since(failingSinceNanos) + ")";
         String name = dialer.succeed();
         failures = 0;
+        tooOld = false;
         refusal = Refusal.NONE;
         outages++;
         readySinceNanos = System.nanoTime();
@@ -169,6 +176,7 @@ final class PeerLink implements Dialer.Events {
     @Override
     public void ended(OutgoingConnection connection, String why) {
         if (ready == null) {
+            tooOld = connection.isTooOld();
             setRefusal(connection.refusalOfGroup());
             dialer.fail(why);
             return;

@@ -78,7 +78,7 @@ final class Receivers {
             receiver.peerKnowsGroup(
                     peer,
                     announced.identities().keySet().stream().anyMatch(group -> receiver.equals(byGroup.get(group))));
-            receiver.peerConnected(peer, connection.peerIncarnation(), announced.features());
+            receiver.peerConnected(peer, connection.peerIncarnation());
         } catch (RuntimeException e) {
             failed(receiver, "new connection to node " + peer, e);
         }

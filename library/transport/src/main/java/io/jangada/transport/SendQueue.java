@@ -37,7 +37,6 @@ final class SendQueue {
     private final WriteWatch watch = new WriteWatch();
     private final List<OutgoingFrame> batch = new ArrayList<>();
     private final NoticeTimer notices = new NoticeTimer();
-    private boolean peerReadsBatches;
     private boolean draining;
     private boolean closed;
     private boolean stallWatched;
@@ -50,11 +49,6 @@ final class SendQueue {
         this.channel = channel;
         this.context = context;
         this.memory = context.queueMemory().open(maxBytes);
-    }
-
-    /** Sends the messages of each write as one frame from now on. Only for the thread of the connection. */
-    void useBatches() {
-        peerReadsBatches = true;
     }
 
     /** Queues the message, or drops and counts it. Thread-safe; never blocks. */
@@ -177,12 +171,7 @@ final class SendQueue {
     /** Returns the number of bytes that it has written. */
     private int encodeBatch(ByteBuffer target) {
         int start = target.position();
-        FrameEncoder encoder = new FrameEncoder(target);
-        if (peerReadsBatches && batch.size() > 1) {
-            encoder.encodeBatch(batch);
-        } else {
-            batch.forEach(encoder::encode);
-        }
+        new FrameEncoder(target).encodeBatch(batch);
         return target.position() - start;
     }
 

@@ -4,6 +4,7 @@ import static io.jangada.transport.Net.N1;
 import static io.jangada.transport.Net.N2;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.transport.wire.OutgoingFrame;
 import io.jangada.api.GroupId;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
@@ -14,7 +15,6 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.transport.wire.Frames;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
 import io.jangada.transport.wire.RefusalReason;
@@ -109,18 +109,18 @@ class BulkConnectionTest {
                 RawPeer messages = new RawPeer(server.accept())) {
             node.register(GROUP, receiver);
             assertThat(messages.readGreeting().kindCode()).isZero();
-            messages.send(GreetingAnswer.accepted(0).encode());
+            messages.acceptGreeting();
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             node.send(GROUP, chunk(0));
             try (RawPeer bulk = new RawPeer(server.accept())) {
                 assertThat(bulk.readGreeting().kindCode()).isEqualTo(1);
-                bulk.send(GreetingAnswer.accepted(0).encode());
+                bulk.acceptGreeting();
                 // The first piece arrives, so the connection is ready. After that, nothing reads from it.
                 bulk.readExactly(1);
                 int beats = 200;
                 for (int i = 1; i <= beats; i++) {
                     node.send(GROUP, chunk(i));
-                    byte[] expected = Frames.encode(GROUP, heartbeat(i));
+                    byte[] expected = OutgoingFrame.extensible(GROUP, heartbeat(i)).toBytes();
                     node.send(GROUP, heartbeat(i));
                     assertThat(messages.readExactly(expected.length)).isEqualTo(expected);
                 }
@@ -139,7 +139,7 @@ class BulkConnectionTest {
                 RawPeer messages = new RawPeer(server.accept())) {
             node.register(GROUP, receiver);
             messages.readGreeting();
-            messages.send(GreetingAnswer.accepted(0).encode());
+            messages.acceptGreeting();
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             node.send(GROUP, chunk(1));
             try (RawPeer bulk = new RawPeer(server.accept())) {
@@ -156,11 +156,11 @@ class BulkConnectionTest {
             server.setSoTimeout(20);
             try (RawPeer bulk = acceptAfterSending(node)) {
                 assertThat(bulk.readGreeting().kindCode()).isEqualTo(1);
-                bulk.send(GreetingAnswer.accepted(0).encode());
-                assertThat(bulk.readExactly(6)[5]).isEqualTo((byte) 15);
+                bulk.acceptGreeting();
+                assertThat(bulk.readExactly(23)[22]).isEqualTo((byte) 15);
             }
             node.send(GROUP, heartbeat(1));
-            byte[] expected = Frames.encode(GROUP, heartbeat(1));
+            byte[] expected = OutgoingFrame.extensible(GROUP, heartbeat(1)).toBytes();
             assertThat(messages.readExactly(expected.length)).isEqualTo(expected);
         }
     }

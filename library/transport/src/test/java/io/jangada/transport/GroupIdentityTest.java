@@ -104,7 +104,6 @@ class GroupIdentityTest {
             t1.register(GROUP, at1);
             t2.register(GROUP, at2);
             assertThat(at1.nextConnected()).isEqualTo(N2);
-            assertThat(at1.readIdentities()).contains(N2);
             // The new node gets the identity with its log.
             t2.members(GROUP, of(0xAAAA));
             t1.send(GROUP, new HeartbeatRequest(N1, N2, 1, 1, 0));

@@ -38,6 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node connects to a peer that is slow, silent, faulty, or another program. The test plays the peer. */
 @Timeout(120)
 class OutgoingConnectionTest {
+    private static final String WORDS_OF_0_7_0 =
+            "groups witnesses restores batches replicas applied histories digests ordered extensible";
+
     @RegisterExtension
     final LogCapture log = new LogCapture();
 
@@ -84,29 +87,37 @@ class OutgoingConnectionTest {
         return peer;
     }
 
+    /** The texts are those of the releases 0.1.0, 0.2.0 and 0.5.0. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theAnswerShowsWhetherAPeerReadsWitnesses(boolean current) throws Exception {
+    @ValueSource(
+            strings = {
+                "",
+                "groups witnesses 1=7",
+                "groups witnesses restores batches replicas applied histories digests extensible"
+            })
+    void aPeerBeforeTheLastReleaseIsRefusedInBothDirectionsUntilItsUpgrade(String words) throws Exception {
+        String advice = "upgrade it to 0.7.0 first, or stop all members";
+        byte[] greeting = RawPeer.greeting(0, Net.CLUSTER.value(), N2, N1);
         try (TcpTransport node = start();
-                RawPeer peer = accept()) {
-            String text = current ? "groups witnesses restores batches replicas" : "groups 1=7";
-            peer.send(new GreetingAnswer(3, 0, 0, text).encode());
-            assertThat(receiver.nextConnected()).isEqualTo(N2);
-            assertThat(receiver.readWitnesses.contains(N2)).isEqualTo(current);
-            assertThat(node.stats().connectFailures()).isZero();
-        }
-    }
+                RawPeer early = RawPeer.connect(node.localAddress()).send(greeting);
+                RawPeer old = accept()) {
+            assertThat(early.reply().isAccepted()).isTrue();
+            old.send(new GreetingAnswer(3, 0, 0, words).encode());
+            assertThat(log.await("cannot connect to node 2")).contains(advice);
+            early.send(PeerFrames.encode(GroupId.FIRST, new HeartbeatRequest(N2, N1, 1, 1, 0)));
+            assertThat(early.awaitEnd()).isZero();
+            try (RawPeer late = RawPeer.connect(node.localAddress()).send(greeting)) {
+                assertThat(late.reply().text()).contains(advice);
+            }
+            assertThat(receiver.waiting()).isZero();
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theAnswerShowsWhetherAPeerReadsRestores(boolean current) throws Exception {
-        try (TcpTransport node = start();
-                RawPeer peer = accept()) {
-            String text = current ? "groups witnesses restores batches replicas" : "groups witnesses 1=7";
-            peer.send(new GreetingAnswer(3, 0, 0, text).encode());
-            assertThat(receiver.nextConnected()).isEqualTo(N2);
-            assertThat(receiver.readRestores).isEqualTo(Map.of(N2, current));
-            assertThat(node.stats().connectFailures()).isZero();
+            try (RawPeer upgraded = accept()) {
+                upgraded.send(new GreetingAnswer(3, 0, 0, WORDS_OF_0_7_0).encode());
+                assertThat(receiver.nextConnected()).isEqualTo(N2);
+                try (RawPeer again = RawPeer.connect(node.localAddress()).send(greeting)) {
+                    assertThat(again.reply().isAccepted()).isTrue();
+                }
+            }
         }
     }
 
@@ -164,7 +175,7 @@ class OutgoingConnectionTest {
             assertThat(log.await("cannot connect to node 2")).contains("did not answer the greeting within 1500 ms");
             assertThat(first.awaitEnd()).isZero();
             try (RawPeer second = accept()) {
-                second.send(GreetingAnswer.accepted(0).encode());
+                second.acceptGreeting();
                 assertThat(receiver.nextConnected()).isEqualTo(N2);
                 assertThat(log.await("connected to node 2")).contains("failed attempts in ");
             }
@@ -176,7 +187,7 @@ class OutgoingConnectionTest {
     void aPeerThatSendsAfterItsAnswerIsDisconnected() throws Exception {
         try (TcpTransport node = start();
                 RawPeer peer = accept()) {
-            peer.send(GreetingAnswer.accepted(0).encode());
+            peer.acceptGreeting();
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             peer.send(new byte[] {1});
             assertThat(log.await("lost the connection to node 2")).contains("the peer sent bytes after its answer");
@@ -201,7 +212,7 @@ class OutgoingConnectionTest {
                         new TransportLimits(1 << 20, queue, 8),
                         epoll && NetThreads.epollAvailable());
                 RawPeer peer = accept()) {
-            peer.send(GreetingAnswer.accepted(0).encode());
+            peer.acceptGreeting();
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             int sends = 3_000;
             for (int i = 0; i < sends; i++) {
@@ -217,10 +228,10 @@ class OutgoingConnectionTest {
                 assertThat(lost).contains("accepted no bytes for 300 ms");
             }
             try (RawPeer again = accept()) {
-                again.send(GreetingAnswer.accepted(0).encode());
+                again.acceptGreeting();
                 assertThat(receiver.nextConnected()).isEqualTo(N2);
                 node.send(GroupId.FIRST, new HeartbeatRequest(N1, N2, 1, 1, 0));
-                assertThat(again.readExactly(4)).containsExactly(0, 0, 0, 0x36);
+                assertThat(again.readExactly(4)).containsExactly(0, 0, 0, 0x3b);
             }
             TransportStats stats = node.stats();
             assertThat(stats.sentMessages() + stats.dropped()).isEqualTo(sends + 1L);
@@ -245,7 +256,7 @@ class OutgoingConnectionTest {
                         new TransportLimits(2 * size, 4L * size, 8),
                         epoll);
                 RawPeer peer = accept()) {
-            peer.send(GreetingAnswer.accepted(0).encode());
+            peer.acceptGreeting();
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             node.send(GroupId.FIRST, large);
             node.send(GroupId.FIRST, large);
@@ -285,7 +296,7 @@ class OutgoingConnectionTest {
             connectAndReset();
             try (RawPeer last = accept()) {
                 assertThat(receiver.unreachable).isEmpty();
-                last.send(new GreetingAnswer(3, 0, 0, "").encode());
+                last.acceptGreeting();
                 assertThat(receiver.nextConnected()).isEqualTo(N2);
                 incoming.sendAndFinish(new byte[0]);
                 incoming.awaitEnd();
@@ -297,7 +308,7 @@ class OutgoingConnectionTest {
 
     private void connectAndReset() throws Exception {
         try (RawPeer peer = accept()) {
-            peer.send(new GreetingAnswer(3, 0, 0, "").encode());
+            peer.acceptGreeting();
             assertThat(receiver.nextConnected()).isEqualTo(N2);
         }
     }

@@ -1,5 +1,7 @@
 package io.jangada.transport;
 
+import java.util.Map;
+import io.jangada.transport.wire.Announcement;
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.Greeting;
@@ -31,6 +33,11 @@ final class RawPeer implements Closeable {
     /** Returns a greeting without an address and incarnation. */
     static byte[] greeting(int kind, long cluster, NodeId sender, NodeId receiver) {
         return new Greeting(kind, new ClusterId(cluster), sender, receiver, 0, "").encode();
+    }
+
+    /** Accepts the connection as a node without an incarnation and groups. */
+    void acceptGreeting() throws IOException {
+        send(GreetingAnswer.accepted(0, Announcement.ofThisVersion(Map.of())).encode());
     }
 
     Greeting readGreeting() throws IOException, MalformedFrameException {

@@ -3,11 +3,7 @@ package io.jangada.transport;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +15,6 @@ final class Recorder implements MessageReceiver {
     private final BlockingQueue<Connected> connected = new LinkedBlockingQueue<>();
 
     private final BlockingQueue<Message> notSent = new LinkedBlockingQueue<>();
-
-    private final Set<NodeId> readIdentities = ConcurrentHashMap.newKeySet();
-
-    final Set<NodeId> readWitnesses = ConcurrentHashMap.newKeySet();
-    final Map<NodeId, Boolean> readRestores = new ConcurrentHashMap<>();
 
     /** A connected peer with its incarnation. */
     record Connected(NodeId peer, long incarnation) {}
@@ -39,27 +30,6 @@ final class Recorder implements MessageReceiver {
     }
 
     @Override
-    public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
-        if (readsIdentity) {
-            readIdentities.add(peer);
-        }
-        peerConnected(peer, incarnation);
-    }
-
-    @Override
-    public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
-        readRestores.put(peer, features.contains(PeerFeature.RESTORES));
-        MessageReceiver.super.peerConnected(peer, incarnation, features);
-    }
-
-    @Override
-    public void peerReadsWitnesses(NodeId peer, boolean reads) {
-        if (reads) {
-            readWitnesses.add(peer);
-        }
-    }
-
-    @Override
     public void notSent(Message message) {
         notSent.add(message);
     }
@@ -67,11 +37,6 @@ final class Recorder implements MessageReceiver {
     /** Returns the next message that the transport reports as not sent. */
     Message nextNotSent() throws InterruptedException {
         return taken("report of a message that was not sent", notSent.poll(60, TimeUnit.SECONDS));
-    }
-
-    /** Returns the peers that can read a membership with an identity. */
-    Set<NodeId> readIdentities() {
-        return readIdentities;
     }
 
     Message nextMessage() throws InterruptedException {

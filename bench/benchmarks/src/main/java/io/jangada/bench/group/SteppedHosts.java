@@ -15,7 +15,6 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.node.LocalNode;
 import io.jangada.node.SharedTransport;
 import io.jangada.node.SnapshotPolicy;
@@ -29,7 +28,6 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -267,7 +265,7 @@ final class SteppedHosts implements BenchedNode {
             receivers[(int) group.value()] = receiver;
             for (int peer = 1; peer <= Cluster.NODES; peer++) {
                 if (peer != newIncarnation()) {
-                    receiver.peerConnected(NodeId.of(peer), peer, EnumSet.allOf(PeerFeature.class));
+                    receiver.peerConnected(NodeId.of(peer), peer);
                 }
             }
         }

@@ -3,8 +3,6 @@ package io.jangada.api.internal;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A receiver that handles the messages itself, and passes all other calls to another receiver. */
@@ -19,21 +17,6 @@ public abstract class ForwardingReceiver implements MessageReceiver {
     @Override
     public void peerConnected(NodeId peer, long incarnation) {
         receiver.peerConnected(peer, incarnation);
-    }
-
-    @Override
-    public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
-        receiver.peerConnected(peer, incarnation, readsIdentity);
-    }
-
-    @Override
-    public void peerReadsWitnesses(NodeId peer, boolean reads) {
-        receiver.peerReadsWitnesses(peer, reads);
-    }
-
-    @Override
-    public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
-        receiver.peerConnected(peer, incarnation, features);
     }
 
     @Override

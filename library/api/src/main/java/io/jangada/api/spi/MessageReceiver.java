@@ -20,22 +20,10 @@ public interface MessageReceiver {
     void peerConnected(NodeId peer, long incarnation);
 
     /**
-     * Called instead of {@link #peerConnected(NodeId, long)} by a transport that knows the features of the peer. If all
-     * nodes run the same version, pass all {@link PeerFeature#values()}.
-     *
-     * <p>Without this report, a group gets no identity, and the node assumes that its peers have all other features.
+     * As {@link #peerConnected(NodeId, long)}, for a transport that also runs with release 0.7.0, which needs all
+     * {@link PeerFeature#values()}. This release ignores them.
      */
     default void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
-        peerReadsWitnesses(peer, features.contains(PeerFeature.WITNESSES));
-        peerConnected(peer, incarnation, features.contains(PeerFeature.GROUP_IDENTITY));
-    }
-
-    /**
-     * Reports a new connection and only one feature. Prefer {@link #peerConnected(NodeId, long, Set)}.
-     *
-     * @param readsIdentity whether the peer has {@link PeerFeature#GROUP_IDENTITY}
-     */
-    default void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
         peerConnected(peer, incarnation);
     }
 
@@ -80,12 +68,6 @@ public interface MessageReceiver {
      * {@link Transport#send}.
      */
     default void notSent(Message message) {}
-
-    /**
-     * Reports only whether a peer has {@link PeerFeature#WITNESSES}, before the call of {@code peerConnected}. Prefer
-     * {@link #peerConnected(NodeId, long, Set)}.
-     */
-    default void peerReadsWitnesses(NodeId peer, boolean reads) {}
 
     /** Answers a question of {@link Transport#ask}. The future fails if the node cannot answer. */
     default CompletableFuture<byte[]> answer(byte[] question) {

@@ -11,7 +11,7 @@ import java.util.function.LongFunction;
 /**
  * The evidence that a log belongs to one group, and the rule that compares two logs.
  *
- * <p>The best evidence is the identity. But release 0.1.0 cannot read it, so a group has none while a first member has
+ * <p>The best evidence is the identity. But a group has none while a first member has
  * never connected. The incarnations in its membership then identify it.
  */
 public record Lineage(Stage stage, MembershipAt latest) {

@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Converts each {@link ExtensionMessage} to the base message that carries it, and back. Only custom transports and
- * peers before release 0.4.0 need this form. The values here are part of the wire format
+ * Converts each {@link ExtensionMessage} to the base message that carries it, and back. Only custom transports
+ * need this form. The values here are part of the wire format
  * ({@code docs/internals/formats/wire.md}). Stateless and thread-safe.
  */
 public final class ExtensionCodec {
@@ -162,10 +162,6 @@ public final class ExtensionCodec {
         return new RemovalReport(response.from(), response.to(), response.term(), response.index(), source);
     }
 
-    /**
-     * A node before release 0.3.0 treats the query as a read and rejects it with its own term, which decodes as "no
-     * group".
-     */
     private static Finding findingOf(ReadIndexResponse response) {
         if (!response.confirmed()) {
             return Finding.NO_GROUP;

@@ -84,18 +84,14 @@ public final class MessageText {
             return granted ? "yes" : "no";
         }
 
-        private static String doubt(boolean doubtful) {
-            return doubtful ? ", with doubts" : "";
-        }
-
-        @Override
+            @Override
         public void onPreVoteRequest(PreVoteRequest m) {
             words = "last " + m.lastLogIndex() + "@" + m.lastLogTerm();
         }
 
         @Override
         public void onPreVoteResponse(PreVoteResponse m) {
-            words = yes(m.granted()) + doubt(m.doubtful()) + ", current term " + m.currentTerm();
+            words = yes(m.granted()) + ", current term " + m.currentTerm();
         }
 
         @Override
@@ -105,7 +101,7 @@ public final class MessageText {
 
         @Override
         public void onVoteResponse(VoteResponse m) {
-            words = yes(m.granted()) + doubt(m.doubtful());
+            words = yes(m.granted());
         }
 
         @Override

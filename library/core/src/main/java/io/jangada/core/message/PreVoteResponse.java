@@ -7,15 +7,8 @@ import io.jangada.core.model.NodeId;
  *
  * @param term the {@code term} of the request
  * @param currentTerm the term of the responding node. A rejected node with a lower term adopts it
- * @param doubtful as in {@link VoteResponse}
  */
-public record PreVoteResponse(NodeId from, NodeId to, long term, long currentTerm, boolean granted, boolean doubtful)
-        implements Message {
-
-    /** Creates a response without {@code doubtful}. */
-    public PreVoteResponse(NodeId from, NodeId to, long term, long currentTerm, boolean granted) {
-        this(from, to, term, currentTerm, granted, false);
-    }
+public record PreVoteResponse(NodeId from, NodeId to, long term, long currentTerm, boolean granted) implements Message {
 
     @Override
     public void accept(MessageHandler handler) {

@@ -1,11 +1,8 @@
 package io.jangada.core.model;
 
 /**
- * A format that not every version of the library can read. A transport reports the features of a peer with each
- * connection, and a group starts to use a format only when its members can read it.
- *
- * <p>To add one: append a constant, give it a word in the transport's {@code Announcement}, and ask
- * {@code ReportedFeatures} before the first use of the format.
+ * An ability that a custom transport reports to a member of release 0.7.0. Pass all {@link #values()}. This release has
+ * all of them, and requires them of its peers.
  */
 public enum PeerFeature {
     /** Memberships with an {@linkplain Membership#identity() identity}. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message without a type of its own on the wire. It travels in a {@code ForwardRequest} of term 0, which all
- * transports carry and older releases ignore. Each new message is a record in this file, and a line in {@link Id}.
+ * transports carry and a release without that notice ignores. Each new message is a record in this file, and a line in {@link Id}.
  *
  * <p>A notice can be lost, repeated or late, and changes no term. Its receiver must check that the sender is a member.
  */
@@ -41,6 +41,8 @@ public sealed interface Notice {
             new Id(-8, Support.class, in -> new Support(in.number(), in.number() != 0)),
             new Id(-9, Rows.class, Rows::read),
             new Id(-10, Commits.class, Commits::read),
+            new Id(-11, ReleaseQuery.class, in -> new ReleaseQuery(in.number())),
+            new Id(-12, Release.class, in -> new Release(in.number(), in.number(), in.number())),
         };
 
         public static Id of(Class<?> type) {
@@ -64,7 +66,7 @@ public sealed interface Notice {
     }
 
     /**
-     * Commands with consecutive ids of one run, for a leader with {@code PeerFeature.ORDERED_COMMANDS}. The leader
+     * Commands with consecutive ids of one run. The leader
      * appends each only if it has appended the previous one.
      *
      * @param afterId the command that the first one must follow; 0 if there is none
@@ -139,7 +141,7 @@ public sealed interface Notice {
     }
 
     /**
-     * A {@code HostHeartbeat} with only the rows that have changed, for a host whose version is negative.
+     * A {@code HostHeartbeat} with only the rows that have changed.
      *
      * @param base the oldest version of the sender's table to which these rows can be applied
      */
@@ -171,7 +173,7 @@ public sealed interface Notice {
         }
     }
 
-    /** The commit notices of many groups, for a host whose version is negative. */
+    /** The commit notices of many groups. */
     record Commits(List<Commit> commits) implements Notice {
         public record Commit(long group, long term, long index) {}
 
@@ -186,6 +188,28 @@ public sealed interface Notice {
             Commit[] commits = new Commit[in.count(MAX_COUNT)];
             Arrays.setAll(commits, i -> new Commit(in.number(), in.number(), in.number()));
             return new Commits(Arrays.asList(commits));
+        }
+    }
+
+    /** Asks a member for its {@link Release}. Release 0.7.0 does not answer. */
+    record ReleaseQuery(long round) implements Notice {
+
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.of(round);
+        }
+    }
+
+    /**
+     * The release number of a member.
+     *
+     * @param run differs between the starts of the member
+     */
+    record Release(long round, long number, long run) implements Notice {
+
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.of(round, number, run);
         }
     }
 }

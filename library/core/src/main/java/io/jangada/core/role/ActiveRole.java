@@ -55,14 +55,9 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
     /** See {@link io.jangada.core.Raft#contact}. */
     void contact(NodeId peer, long atNanos) {}
 
-    /** See {@link io.jangada.core.Raft#checkIdle}. */
-    boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
-        return false;
-    }
-
     /** Returns whether this role has no periodic work before {@link #overdueAtNanos}. */
     boolean needsNoTicks(Predicate<NodeId> inContact, long nowNanos) {
-        return checkIdle(inContact, nowNanos);
+        return false;
     }
 
     /** Returns the time at which an awaited message counts as lost; {@link Long#MAX_VALUE} if this role awaits none. */

@@ -328,10 +328,6 @@ final class Context {
         return config.timing().heartbeatIntervalNanos() + config.timing().electionTimeoutMinNanos() / 2;
     }
 
-    ReportedFeatures features() {
-        return incarnations.features;
-    }
-
     boolean isOnlyVoter() {
         Membership current = membership();
         return current.voters().equals(List.of(self())) && !current.isJoint();

@@ -26,7 +26,6 @@ import io.jangada.core.snapshot.SnapshotReceiver;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.core.step.Refusal;
-import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +84,7 @@ final class Follower extends NonLeader {
     }
 
     @Override
-    boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
+    boolean needsNoTicks(Predicate<NodeId> inContact, long nowNanos) {
         return !leader.isNone() && inContact.test(leader);
     }
 
@@ -351,8 +350,6 @@ final class Follower extends NonLeader {
     public void onChangeMembership(Event.ChangeMembership event) {
         if (leader.isNone()) {
             super.onChangeMembership(event);
-        } else if (FirstWitness.isTooEarly(context, event.change(), List.of(leader))) {
-            context.out().changeRefused(event.requestId(), ChangeRefusal.MEMBER_TOO_OLD);
         } else if (context.config.options().forwardProposals()) {
             context.out()
                     .send(new ChangeRequest(context.self(), leader, context.term(), event.requestId(), event.change()));

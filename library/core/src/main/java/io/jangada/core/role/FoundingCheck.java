@@ -59,7 +59,7 @@ final class FoundingCheck {
     private final Map<NodeId, Long> connectedAtNanos = new TreeMap<>();
 
     /**
-     * The reachable members that have an identity for the group. Older versions give no other sign that it exists. The
+     * The reachable members that have an identity for the group, which shows before their answer that it exists. The
      * identity may be uncommitted, so it must not block the others after its node has failed.
      */
     private final Set<NodeId> identified = new TreeSet<>();

@@ -5,8 +5,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
 import io.jangada.core.read.HeartbeatRounds;
 import io.jangada.core.replication.Replicator;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -17,10 +15,6 @@ final class IdleCheck {
     private final HeartbeatRounds rounds;
     private final MembershipChanges changes;
     private final WitnessCompaction witnesses;
-    /** The latest round at the time when each member was found complete. */
-    private final Map<NodeId, Long> completeAtRound = new HashMap<>();
-
-    private long lastIndex;
 
     /** The latest inputs with which {@link #hasEqualVoters} was true. */
     private Membership equalVoters = Membership.NONE;
@@ -104,26 +98,5 @@ final class IdleCheck {
             }
         }
         return true;
-    }
-
-    /**
-     * Returns whether these members know that the whole log is committed. A commit notice can be lost, so only the
-     * response to a later round shows that. Call this only if they have the whole log.
-     */
-    boolean isCommitKnown(Predicate<NodeId> members) {
-        if (lastIndex != context.log.lastIndex() || context.log.commitIndex() < lastIndex) {
-            lastIndex = context.log.lastIndex();
-            completeAtRound.clear();
-        }
-        boolean known = context.log.commitIndex() == lastIndex;
-        for (NodeId node : context.others()) {
-            if (members.test(node) && context.log.commitIndex() == lastIndex) {
-                known &=
-                        rounds.answeredRound(node) > completeAtRound.computeIfAbsent(node, key -> rounds.latestRound());
-            } else {
-                completeAtRound.remove(node);
-            }
-        }
-        return known;
     }
 }

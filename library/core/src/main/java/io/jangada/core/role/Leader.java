@@ -159,13 +159,6 @@ final class Leader extends ActiveRole {
     }
 
     @Override
-    boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
-        return needsNoTicks(inContact, nowNanos)
-                && overdueAtNanos(inContact) == Long.MAX_VALUE
-                && idle.isCommitKnown(inContact);
-    }
-
-    @Override
     boolean needsNoTicks(Predicate<NodeId> inContact, long nowNanos) {
         return !transfer.blocksWork() && !proposals.space.needsReports() && idle.isSteady(inContact, nowNanos);
     }

@@ -2,7 +2,6 @@ package io.jangada.core.role;
 
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -68,13 +67,13 @@ final class MemberStates {
         return context.membership().isLearner(node) || context.priorityOf(node) > context.priorityOf(context.self());
     }
 
-    /** A report can arrive before the features of its sender. */
+    /** A custom transport need not report connections, and a report can arrive before that. */
     private boolean mustReport(NodeId node) {
         return isWatched(node)
-                && (reports.containsKey(node) || context.features().has(node, PeerFeature.APPLIED_INDEX));
+                && (reports.containsKey(node) || context.incarnations.isReported(node));
     }
 
-    /** Returns whether a member has the state. A node before release 0.4.0 reports nothing, and always passes. */
+    /** Returns whether a member has the state. */
     boolean hasState(NodeId member) {
         Report report = reports.get(member);
         return !mustReport(member) || (report != null && works(report) && isLive.test(member));

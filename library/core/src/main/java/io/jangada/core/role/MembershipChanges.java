@@ -146,9 +146,6 @@ final class MembershipChanges {
 
     /** Returns why a valid change would make the group unavailable, or null. */
     private @Nullable ChangeRefusal risk(Membership next, MembershipChange change) {
-        if (FirstWitness.isTooEarly(context, change, context.others())) {
-            return ChangeRefusal.MEMBER_TOO_OLD;
-        }
         for (MembershipStep step : change.steps()) {
             if (step instanceof MembershipStep.Promote && !isReady(step.node())) {
                 return ChangeRefusal.LEARNER_BEHIND;
@@ -234,16 +231,10 @@ final class MembershipChanges {
     void replicaReplaced(NodeId node) {
         learners.remove(node);
         states.forget(node::equals);
-        Membership current = context.membership();
-        NodeId tooOld = context.replicas.tooOldIn(current);
-        if (current.isVoter(node)) {
+        if (context.membership().isVoter(node)) {
             context.out()
                     .warn("the new replica on host " + node + " cannot take part: the previous one was deleted while"
                             + " it was a voter. Remove the member, then add it again");
-        } else if (!tooOld.isNone()) {
-            context.out()
-                    .warn("the group cannot return to host " + node + " yet: member " + tooOld
-                            + " runs an older version. Upgrade that host");
         }
     }
 

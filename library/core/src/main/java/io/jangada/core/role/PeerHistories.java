@@ -17,7 +17,6 @@ import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,12 +29,9 @@ import org.jspecify.annotations.Nullable;
  * node with entries follows and elects only peers whose {@link HistoryNotice} shows the same group.
  *
  * <p>A node sends its notice with each connection and membership. If a request arrives without sufficient evidence, the
- * node drops it and asks the sender. Peers without {@link PeerFeature#HISTORIES} are not checked.
+ * node drops it and asks the sender. If the transport reports no incarnations, the logs lack the evidence, and peers are not checked.
  */
 final class PeerHistories {
-    /** A custom transport can report all features for an older peer. Such a peer answers only the other query. */
-    private static final int MAX_IGNORED = 5;
-
     private static final int MAX_EARLY = 256;
 
     private final Context context;
@@ -52,13 +48,11 @@ final class PeerHistories {
 
         boolean proven;
 
-        /** True if this node has reached the peer, so that the transport has reported its features. */
+        /** True if this node has reached the peer, so that the transport has reported its incarnation if it can. */
         boolean reached;
 
-        boolean asked;
-
-        /** The number of questions that the peer has received without sending a notice; −1 after its first notice. */
-        int ignored;
+        /** True if the transport has reported its incarnation, or if it has sent a notice. */
+        boolean checked;
 
         boolean warned;
         long nextQuestionNanos;
@@ -95,9 +89,8 @@ final class PeerHistories {
 
     /** Returns whether this node and a peer exchange notices. */
     boolean isChecked(NodeId node) {
-        int ignored = of(node).ignored;
         return context.config.options().incarnation() != 0
-                && (ignored < 0 || (ignored < MAX_IGNORED && context.features().has(node, PeerFeature.HISTORIES)));
+                && of(node).checked;
     }
 
     /** Returns whether a peer has reported entries. Only for a node with an empty log, which keeps each notice. */
@@ -109,11 +102,11 @@ final class PeerHistories {
     void observe(Event event) {
         if (event instanceof Event.PeerConnected connected) {
             NodeId node = connected.peer();
-            if (!context.incarnations.mayBeOn(node, connected.incarnation())
-                    || context.features().lacks(node, PeerFeature.HISTORIES)) {
+            if (!context.incarnations.mayBeOn(node, connected.incarnation())) {
                 peers.remove(node);
             }
             of(node).reached = true;
+            of(node).checked |= connected.incarnation() != 0;
             if (context.membership().isMember(node) || of(node).claimed != null) {
                 announce(node);
             }
@@ -163,7 +156,7 @@ final class PeerHistories {
         if (message instanceof HistoryNotice notice) {
             Evidence peer = of(notice.from());
             peer.claimed = new Lineage(notice.stage(), notice.latest());
-            peer.ignored = -1;
+            peer.checked = true;
             peer.warned &= !isProven(peer);
             if (notice.asks()) {
                 send(notice.from(), false);
@@ -171,10 +164,7 @@ final class PeerHistories {
             }
             return true;
         } else if (message instanceof FoundingReport) {
-            Evidence peer = of(message.from());
-            peer.reached = true;
-            peer.ignored += peer.asked && peer.ignored >= 0 ? 1 : 0;
-            peer.asked = false;
+            of(message.from()).reached = true;
         } else if (message instanceof RepairResponse || message instanceof RemovalReport) {
             Lineage claimed = of(message.from()).claimed;
             return claimed != null && own().relationTo(claimed).isSeparate() && !accepts(message.from());
@@ -251,10 +241,8 @@ final class PeerHistories {
             peer.nextQuestionNanos = context.now() + context.config.timing().heartbeatIntervalNanos() / 2;
             if (isChecked(node)) {
                 send(node, true);
-            }
-            if (peer.ignored >= 0) {
-                // A custom transport need not report connections. All releases answer this query.
-                peer.asked = true;
+            } else {
+                // A custom transport need not report connections.
                 context.out().send(new FoundingQuery(context.self(), node));
             }
         }

@@ -1,9 +1,10 @@
 package io.jangada.core.role;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.core.step.Event;
 import java.util.HashMap;
@@ -22,13 +23,19 @@ import java.util.function.Predicate;
  */
 final class PeerIncarnations {
     private final Map<NodeId, Long> connected = new HashMap<>();
-    final ReportedFeatures features = new ReportedFeatures();
+    private final Set<NodeId> reported = new HashSet<>();
 
     /** Records a connection. Returns whether the node has another incarnation than before. */
     boolean connected(Event.PeerConnected event) {
+        reported.add(event.peer());
         long incarnation = event.incarnation();
         Long before = incarnation == 0 ? null : connected.put(event.peer(), incarnation);
         return before != null && before != incarnation;
+    }
+
+    /** Returns whether the transport has reported a connection to this node, even without an incarnation. */
+    boolean isReported(NodeId node) {
+        return reported.contains(node);
     }
 
     /** Returns whether this node has connected with another incarnation than the membership contains. */
@@ -45,11 +52,11 @@ final class PeerIncarnations {
 
     /**
      * Returns whether this node is a member and cannot belong to an unrelated group with the same ids: it has connected
-     * with its known incarnation, or the transport has compared the group identities.
+     * with its known incarnation, or the group has an identity, which the nodes compare.
      */
     boolean isInGroup(Membership membership, NodeId node) {
         long known = membership.infoOf(node).incarnation();
-        boolean identified = membership.identity() != 0 && features.has(node, PeerFeature.GROUP_IDENTITY);
+        boolean identified = membership.identity() != 0 && isReported(node);
         return membership.isMember(node)
                 && !isWrong(membership, node)
                 && (identified || (known != 0 && connected.containsKey(node)));
@@ -63,7 +70,7 @@ final class PeerIncarnations {
 
     /**
      * Returns the membership with the incarnations that it lacks. A group without an identity gets one as soon as all
-     * members can read it.
+     * members have connected with their incarnations.
      */
     Membership addTo(Membership membership, NodeId self, long ownIncarnation, Predicate<NodeId> hasJoined) {
         SortedMap<NodeId, MemberInfo> info = new TreeMap<>(membership.info());
@@ -75,7 +82,7 @@ final class PeerIncarnations {
             if (known.incarnation() == 0 && incarnation != 0 && joined) {
                 info.put(node, known.withIncarnation(incarnation));
             }
-            canSetIdentity &= node.equals(self) || (joined && features.has(node, PeerFeature.GROUP_IDENTITY));
+            canSetIdentity &= node.equals(self) || (joined && incarnation != 0);
         }
         long identity = canSetIdentity && ownIncarnation != 0 ? identityOf(info) : membership.identity();
         return new Membership(

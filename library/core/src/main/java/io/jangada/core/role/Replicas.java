@@ -13,7 +13,6 @@ import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -94,7 +93,7 @@ final class Replicas {
         } else {
             receiver = latestOf(to);
         }
-        boolean needsEnvelope = own() != FIRST || receiver != FIRST || mustNotReadLog(message);
+        boolean needsEnvelope = own() != FIRST || receiver != FIRST;
         return needsEnvelope ? new ReplicaMessage(message, own(), receiver) : message;
     }
 
@@ -103,25 +102,6 @@ final class Replicas {
                 || message instanceof VoteRequest
                 || message instanceof PreVoteRequest
                 || message instanceof TimeoutNow;
-    }
-
-    /**
-     * An older version would take a returned replica in the membership for a wiped host, and refuse its connections for
-     * all groups. Such a version receives no envelopes.
-     */
-    private boolean mustNotReadLog(Message message) {
-        return SenderFilter.isFromLeader(message)
-                && context.features().lacks(message.to(), PeerFeature.REPLICAS)
-                && hasReturnedMember(context.membership());
-    }
-
-    private static boolean hasReturnedMember(Membership membership) {
-        for (MemberInfo info : membership.info().values()) {
-            if (hasReturned(info.incarnation())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /**
@@ -155,16 +135,6 @@ final class Replicas {
         return receiver == own() && !notice;
     }
 
-    /** Returns the first member that is known to be unable to read a returned replica, or {@link NodeId#NONE}. */
-    NodeId tooOldIn(Membership membership) {
-        for (NodeId node : membership.members()) {
-            if (context.features().lacks(node, PeerFeature.REPLICAS)) {
-                return node;
-            }
-        }
-        return NodeId.NONE;
-    }
-
     /**
      * Returns the next membership of this leader with the latest replica of each node that has no vote now. Current
      * voters keep their replica, even if the change describes them again.
@@ -176,7 +146,7 @@ final class Replicas {
             long replica = FIRST;
             if (current.isVoter(node)) {
                 replica = memberIn(current, node);
-            } else if (isReplaced(next, node) && tooOldIn(next).isNone()) {
+            } else if (isReplaced(next, node)) {
                 replica = heardOf(node);
             }
             if (replica != FIRST) {

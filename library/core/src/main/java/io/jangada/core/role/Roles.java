@@ -13,7 +13,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.model.SnapshotMeta;
@@ -58,7 +57,6 @@ public final class Roles {
         } else if (event instanceof Event.Space space) {
             context.disk.space().update(space);
         }
-        context.features().observe(event);
         founding.observe(event);
         context.histories.observe(event);
         event.accept(transitions.role());
@@ -180,17 +178,6 @@ public final class Roles {
         return founding.rejectedBy();
     }
 
-    public boolean hasReported(NodeId peer, PeerFeature feature) {
-        return context.features().has(peer, feature);
-    }
-
-    /** Returns the other members that are known to lack a feature. */
-    public List<NodeId> membersWithout(PeerFeature feature) {
-        List<NodeId> members = new ArrayList<>(context.others());
-        members.removeIf(member -> !context.features().lacks(member, feature));
-        return members;
-    }
-
     /** See {@link RemovalCheck}. */
     public boolean isRemoved() {
         return removal.isRemoved();
@@ -272,12 +259,5 @@ public final class Roles {
 
     public boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
         return transitions.role() instanceof Leader leader && leader.needsNoTicks(inContact, nowNanos);
-    }
-
-    public boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
-        return transitions.role().checkIdle(inContact, nowNanos)
-                && !context.writes.isPending()
-                && damage().isNone()
-                && !removal.hasReports();
     }
 }

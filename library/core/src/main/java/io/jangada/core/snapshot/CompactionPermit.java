@@ -5,8 +5,7 @@ import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.model.SnapshotMeta;
 
 /**
- * A snapshot without content, with which a leader allows a witness to compact its log. Witnesses of release 0.2.0
- * accept any snapshot for that, so they accept this one too.
+ * A snapshot without content, with which a leader allows a witness to compact its log.
  */
 public final class CompactionPermit {
     private static final long FINGERPRINT = -1;

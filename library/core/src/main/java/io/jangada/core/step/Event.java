@@ -8,11 +8,9 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.SpaceLevel;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** An event on this node, caused by its clock, disk, clients or connections. */
@@ -89,14 +87,8 @@ public sealed interface Event {
      * Reports a new connection to a peer. Messages in transit on an older one are lost.
      *
      * @param incarnation the random number of the peer's data folder; 0 if the peer did not send it
-     * @param readsIdentity whether the peer's version can read a membership with an
-     *     {@link io.jangada.core.model.Membership#identity()}
      */
-    record PeerConnected(NodeId peer, long incarnation, boolean readsIdentity) implements Event {
-        public PeerConnected(NodeId peer, long incarnation) {
-            this(peer, incarnation, false);
-        }
-
+    record PeerConnected(NodeId peer, long incarnation) implements Event {
         public PeerConnected(NodeId peer) {
             this(peer, 0);
         }
@@ -350,26 +342,6 @@ public sealed interface Event {
         @Override
         public void accept(EventHandler handler) {
             handler.onPeerRefused(this);
-        }
-    }
-
-    /** Reports all features of a peer. It precedes the {@link PeerConnected} of the same connection. */
-    record PeerFeatures(NodeId peer, Set<PeerFeature> features) implements Event {
-        public PeerFeatures {
-            features = Set.copyOf(features);
-        }
-
-        @Override
-        public void accept(EventHandler handler) {
-            handler.onPeerFeatures(this);
-        }
-    }
-
-    /** Reports only whether a peer has {@link PeerFeature#WITNESSES}. {@link PeerFeatures} reports all features. */
-    record PeerVersion(NodeId peer, boolean readsWitnesses) implements Event {
-        @Override
-        public void accept(EventHandler handler) {
-            handler.onPeerVersion(this);
         }
     }
 }

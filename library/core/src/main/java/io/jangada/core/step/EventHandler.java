@@ -47,10 +47,6 @@ public interface EventHandler {
 
     default void onReconfigure(Event.Reconfigure event) {}
 
-    default void onPeerFeatures(Event.PeerFeatures event) {}
-
-    default void onPeerVersion(Event.PeerVersion event) {}
-
     default void onPeerRefused(Event.PeerRefused event) {}
 
     default void onPeerKnowsGroup(Event.PeerKnowsGroup event) {}

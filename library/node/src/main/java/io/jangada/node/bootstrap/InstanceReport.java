@@ -1,5 +1,7 @@
 package io.jangada.node.bootstrap;
 
+import io.jangada.core.membership.ReleaseNumber;
+import java.io.EOFException;
 import io.jangada.api.internal.Addresses;
 import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.membership.Lineage;
@@ -32,8 +34,8 @@ import java.util.zip.CRC32C;
  *
  * @param lineage its membership, in which each address has the form {@code host:port}
  * @param request the membership that its leader should change for this instance; {@link #NO_REQUEST} for none
- * @param run a random number for each start, which distinguishes copies of one data folder; 0 for release 0.5.0
- * @param lastTerm the term of its last entry; 0 for release 0.5.0
+ * @param run a random number for each start, which distinguishes copies of one data folder
+ * @param lastTerm the term of its last entry
  */
 public record InstanceReport(
         InstanceSettings settings,
@@ -216,9 +218,12 @@ public record InstanceReport(
                     in.readLong(),
                     in.readLong(),
                     membership(in),
-                    in.available() > 0 ? in.readLong() : 0,
-                    in.read() > 0,
-                    in.available() >= Long.BYTES ? in.readLong() : 0);
+                    in.readLong(),
+                    in.readBoolean(),
+                    in.readLong());
+        } catch (EOFException e) {
+            // The checksum is right, so the report is complete.
+            throw new IllegalArgumentException(ReleaseNumber.tooOld("it"), e);
         } catch (IOException e) {
             throw new IllegalArgumentException("its report is damaged", e);
         }

@@ -212,11 +212,10 @@ final class ComparisonRounds {
                 && !status.leader().isNone()
                 && members.voters().size() + members.learners().size() > 1;
         boolean due = verdict.isAwaited() || (verdict.neededIndex() >= 0 && comparedIndex < local.loadedIndex());
-        boolean loaded = due && possible && local.hasState() && !StatePeers.isTooOld(turn, status.leader());
+        boolean loaded = due && possible && local.hasState();
         if (due && !loaded && local.isProbed() && !status.leader().isNone()) {
             // Without digests, a state or a second member, there is nothing to compare.
-            boolean tooOld = possible && local.hasState();
-            verdict.impossible(tooOld ? "its leader runs a release before 0.5.0. Upgrade it" : null);
+            verdict.impossible(null);
         }
         if (afterLoad.fires(loaded, local.latest(), turn) && verdict.beginAttempt()) {
             long afterIndex = Math.max(Math.max(local.loadedIndex(), comparedIndex), verdict.neededIndex());

@@ -113,7 +113,6 @@ final class DigestExchange {
         Answer answer = answerOf(peer, own.id());
         if (answer == null) {
             return turn.nowNanos() - startNanos < turn.patienceNanos()
-                    && !StatePeers.isTooOld(turn, peer)
                     && !StatePeers.isAbsent(turn, peer);
         }
         return answer.notice.kind() == Kind.COMPUTING && turn.nowNanos() - answer.atNanos < turn.patienceNanos();
@@ -160,7 +159,7 @@ final class DigestExchange {
         long id = mark == null ? 0 : mark.id();
         return StatePeers.peers(turn).stream()
                 .filter(peer ->
-                        answerOf(peer, id) == null && !digests.containsKey(peer) && !StatePeers.isTooOld(turn, peer))
+                        answerOf(peer, id) == null && !digests.containsKey(peer))
                 .toList();
     }
 

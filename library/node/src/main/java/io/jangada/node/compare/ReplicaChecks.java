@@ -75,7 +75,7 @@ public final class ReplicaChecks implements Duty {
     public CompletableFuture<StateComparison> compare(long deadlineNanos, Consumer<Request.Read<?>> reader) {
         return afterRead(deadlineNanos, reader, (future, turn) -> {
             long index = turn.status().commitIndex();
-            if (local.isSupported() && !StatePeers.isTooOld(turn, turn.status().leader())) {
+            if (local.isSupported()) {
                 comparisons.request(index, deadlineNanos, turn, (result, ended) -> finish(future, result));
             } else {
                 future.succeed(Divergence.judge(index, turn.self(), turn.members(), Map.of(), Set.of()));
@@ -88,7 +88,7 @@ public final class ReplicaChecks implements Duty {
             future.succeed(result);
         } else {
             future.fail(new ReadTimeoutException("Cannot compare the states in time. Check that the leader accepts"
-                    + " commands and runs release 0.5.0 or later, or allow more time"));
+                    + " commands, or allow more time"));
         }
     }
 
@@ -96,6 +96,11 @@ public final class ReplicaChecks implements Duty {
     public CompletableFuture<Map<NodeId, Integer>> versions(Consumer<Request.Read<?>> reader) {
         return afterRead(
                 Long.MAX_VALUE, reader, (future, turn) -> versions.get().request(future, turn));
+    }
+
+    /** See {@code LocalNode.allMembersUpgraded}. Thread-safe. */
+    public CompletableFuture<Boolean> upgraded(Supplier<ReleaseSurvey> survey, Consumer<Request.Read<?>> reader) {
+        return afterRead(Long.MAX_VALUE, reader, (future, turn) -> survey.get().request(future, turn));
     }
 
     /** After a linearizable read, this node has all earlier commands and members. The read fails on a stopped node. */

@@ -3,7 +3,6 @@ package io.jangada.node.compare;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.node.duty.Turn;
 import java.util.List;
@@ -27,10 +26,6 @@ public final class StatePeers {
                 .toList();
     }
 
-    static boolean isTooOld(Turn turn, NodeId member) {
-        return turn.raft().membersWithout(PeerFeature.DIGESTS).contains(member);
-    }
-
     /** Returns whether this node leads, and knows that the member cannot apply a new entry soon. */
     static boolean isAbsent(Turn turn, NodeId member) {
         return turn.raft().progress(turn.nowNanos()).stream()
@@ -40,8 +35,6 @@ public final class StatePeers {
     }
 
     public static void send(Turn turn, NodeId to, StateNotice.Kind kind, long id, int format, long value) {
-        if (!isTooOld(turn, to)) {
-            turn.send(new StateNotice(turn.self(), to, kind, id, format, value));
-        }
+        turn.send(new StateNotice(turn.self(), to, kind, id, format, value));
     }
 }

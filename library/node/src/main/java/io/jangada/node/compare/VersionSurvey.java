@@ -74,7 +74,7 @@ public final class VersionSurvey implements Duty {
             StateNotice answer = answers.get(peer);
             if (answer != null && answer.id() >= call.number) {
                 versions.put(peer, (int) answer.value());
-            } else if (StatePeers.isTooOld(turn, peer) || turn.nowNanos() >= call.deadlineNanos) {
+            } else if (turn.nowNanos() >= call.deadlineNanos) {
                 versions.put(peer, 0);
             } else {
                 return false;

@@ -36,7 +36,7 @@ final class CommitNotices {
         List<Commit> commits = waiting.get(notice.to());
         if (commits == null) {
             PeerHost peer = heartbeats.peer(notice.to());
-            if (peer == null || !peer.readsNotices()) {
+            if (peer == null || peer.isSilent()) {
                 return false;
             }
             commits = new ArrayList<>();

@@ -50,8 +50,6 @@ final class GroupContacts implements Predicate<NodeId> {
     private boolean leaderConfirmed;
 
     private boolean anyWaiting;
-    /** True if a member with contact runs a release before 0.7.0. */
-    private boolean anyOlder;
 
     private Set<NodeId> absent = Set.of();
 
@@ -150,7 +148,6 @@ final class GroupContacts implements Predicate<NodeId> {
         GroupRow own = row;
         anyWaiting = false;
         anySuccessor = false;
-        anyOlder = false;
         List<NodeId> withoutRow = new ArrayList<>(0);
         for (int i = 0; i < members.size(); i++) {
             NodeId member = members.get(i);
@@ -171,7 +168,6 @@ final class GroupContacts implements Predicate<NodeId> {
             }
             if (agrees) {
                 inContact.add(host);
-                anyOlder |= !host.readsNotices();
                 awaitedSince.remove(member);
                 leaderConfirmed |= member.equals(own.leader());
             }
@@ -238,6 +234,9 @@ final class GroupContacts implements Predicate<NodeId> {
     boolean accepts(NodeId sender) {
         Membership current = membership;
         PeerHost host = heartbeats.peer(sender);
+        if (host != null && host.isTooOld()) {
+            return false;
+        }
         GroupRow other = host == null ? null : host.row(group);
         boolean member = current.identity() == 0 || current.isMember(sender);
         if (other == null || other.identity() == 0) {
@@ -275,10 +274,6 @@ final class GroupContacts implements Predicate<NodeId> {
     /** Returns the other members whose hosts are silent or do not run the group. */
     Set<NodeId> absent() {
         return absent;
-    }
-
-    boolean anyOlder() {
-        return anyOlder;
     }
 
     /** Returns whether a member runs but has another term or leader. It needs heartbeats of the group. */

@@ -1,5 +1,8 @@
 package io.jangada.node.host;
 
+import io.jangada.core.membership.ReleaseNumber;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.HostReceiver;
@@ -38,12 +41,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     /** The group id of the heartbeats. No node can use it. */
     public static final GroupId GROUP = new GroupId(0);
 
-    /**
-     * Older hosts get whole tables, which cost time for each row. So after a change, it stays the same for one interval
-     * for this many rows.
-     */
-    private static final int ROWS_PER_INTERVAL = 1_000;
-
+    private static final Logger LOG = LoggerFactory.getLogger(HostHeartbeats.class);
     private static final long NOTICE_INTERVAL_NANOS = 1_000_000_000;
 
     /** @param version the first version of the table with this policy */
@@ -66,7 +64,6 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     private volatile int leaders;
 
     private long nextNanos;
-    private long nextTableNanos;
     private long nextNoticeNanos;
     private volatile Function<GroupId, Membership> lastMembers = group -> Membership.NONE;
     private long reportedLagNanos;
@@ -87,11 +84,10 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
         this.clock = clock;
         this.groups = groups;
         this.table = new RowTable(self);
-        // Releases before 0.7.0 have positive versions.
+        // The negative version distinguishes a host from one of release 0.6.0, which greets as 0.7.0 does.
         this.history = new RowHistory(Long.MIN_VALUE / 4 * 3 + (seed >>> 2));
         this.commits = new CommitNotices(this, transport);
         this.nextNanos = clock.nanoTime();
-        this.nextTableNanos = nextNanos;
         this.nextNoticeNanos = nextNanos;
     }
 
@@ -110,14 +106,13 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     }
 
     private void rowChanged(NodeId host, GroupId group) {
-        PeerHost peer = peers.get(host);
         if (group.equals(GROUP)) {
             updateDraining();
-        } else {
-            groups.wake(group);
+            return;
         }
+        groups.wake(group);
         // The part of the table for that host may have changed.
-        if (group.equals(GROUP) ? peer != null && peer.needsAllRows() : groups.runsWithout(group, host)) {
+        if (groups.runsWithout(group, host)) {
             groups.rowChanged(group);
         }
     }
@@ -206,11 +201,9 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
             lagNanos = lagNanos < timing.heartbeatIntervalNanos() ? 0 : lagNanos;
             // A rising lag needs no table of its own: it matters only in elections, and those change rows.
             boolean recovered = lagNanos < reportedLagNanos / 2;
-            if (nowNanos - nextTableNanos >= 0 && (groups.takeChanges(changed) || recovered)) {
+            if (groups.takeChanges(changed) || recovered) {
                 reportedLagNanos = lagNanos;
                 updateTable();
-                boolean anyOlder = peers.values().stream().anyMatch(peer -> !peer.isSilent() && !peer.readsNotices());
-                nextTableNanos = nowNanos + (anyOlder ? pauseNanos(table.rows().size(), timing) : 0);
             }
             boolean alive = groups.loopLag().loopsRun(nowNanos);
             members.stream().filter(id -> !id.equals(self)).forEach(this::add);
@@ -251,7 +244,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
      * leader.
      */
     private Map<Long, GroupRow> tableFor(NodeId host, PeerHost peer) {
-        Set<Long> changes = peer.readsNotices() ? history.since(peer.acknowledged()) : null;
+        Set<Long> changes = peer.isSilent() ? null : history.since(peer.acknowledged());
         base = changes == null ? 0 : peer.acknowledged();
         Map<Long, GroupRow> part = new HashMap<>();
         int otherLeaders = table.leaders();
@@ -260,8 +253,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
             GroupId group = new GroupId(id);
             // A replica without a leader may look for later members, which accept it only after its row.
             if (row != null
-                    && (peer.needsAllRows()
-                            || row.leader().isNone()
+                    && (row.leader().isNone()
                             || peer.row(group) != null
                             || !groups.runsWithout(group, host))) {
                 part.put(id, row);
@@ -270,7 +262,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
                 part.put(id, RowTable.REMOVED);
             }
         }
-        new HostRow(reportedPolicy, reportedLagNanos, otherLeaders, true).addTo(part);
+        new HostRow(reportedPolicy, reportedLagNanos, otherLeaders).addTo(part);
         return part;
     }
 
@@ -285,15 +277,6 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
                 transport.send(group, Extensions.formFor(transport, new MovedNotice(self, host, last)));
             }
         }
-    }
-
-    /**
-     * Returns the time for which a table stays the same. The followers of a new leader that is idle need its row before
-     * their timeout, so the next table follows within half of that.
-     */
-    static long pauseNanos(int rows, Timing timing) {
-        long intervalNanos = timing.heartbeatIntervalNanos();
-        return Math.min(rows / ROWS_PER_INTERVAL * intervalNanos, timing.electionTimeoutMinNanos() / 2 - intervalNanos);
     }
 
     private void updateTable() {
@@ -324,7 +307,11 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     @Override
     public void receive(Message message) {
         if (ExtensionCodec.decode(message) instanceof HostHeartbeat heartbeat) {
-            add(message.from()).received(heartbeat, clock.nanoTime());
+            PeerHost peer = add(message.from());
+            if (!peer.isTooOld() && heartbeat.version() > 0) {
+                LOG.error(ReleaseNumber.tooOld("host " + message.from()));
+            }
+            peer.received(heartbeat, clock.nanoTime());
             return;
         }
         Notice notice = Notices.decode(message);

@@ -5,19 +5,19 @@ import io.jangada.core.model.NodeId;
 import java.util.Map;
 
 /**
- * The state of a host itself. It is the row of group 0 in the heartbeats, which older versions neither send nor read.
+ * The state of a host itself. It is the row of group 0 in the heartbeats.
  *
  * @param lagNanos the {@link LoopLag} of the host, or 0 if it is too short to disturb an election
  * @param otherLeaders the number of groups that the host leads and whose rows the receiver does not get. Among changed
  *     rows, it counts all groups that the host leads
- * @param readsParts false for a version that needs the rows of all groups to count the leaders of a host
  */
-record HostRow(LeaderPolicy policy, long lagNanos, int otherLeaders, boolean readsParts) {
-    static final HostRow ABSENT = new HostRow(LeaderPolicy.PASSIVE, 0, 0, false);
+record HostRow(LeaderPolicy policy, long lagNanos, int otherLeaders) {
+    static final HostRow ABSENT = new HostRow(LeaderPolicy.PASSIVE, 0, 0);
 
     void addTo(Map<Long, GroupRow> table) {
         NodeId count = otherLeaders == 0 ? NodeId.NONE : NodeId.of(otherLeaders);
-        table.put(HostHeartbeats.GROUP.value(), new GroupRow(lagNanos, readsParts, policy.code(), count));
+        // Without the flag, release 0.7.0 would send the rows of all its groups.
+        table.put(HostHeartbeats.GROUP.value(), new GroupRow(lagNanos, true, policy.code(), count));
     }
 
     /** Removes this row from a table, and returns it. */
@@ -28,7 +28,6 @@ record HostRow(LeaderPolicy policy, long lagNanos, int otherLeaders, boolean rea
                 : new HostRow(
                         LeaderPolicy.of(row.term()),
                         Math.max(0, row.identity()),
-                        (int) row.leader().value(),
-                        row.committed());
+                        (int) row.leader().value());
     }
 }

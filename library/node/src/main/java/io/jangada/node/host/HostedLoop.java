@@ -146,10 +146,7 @@ final class HostedLoop extends LoopTimers {
         boolean leads = status.leads();
         long atNanos = leads && contacts.anyWaiting() ? raft.nextDeadline() : raft.nextDeadline(contacts, nowNanos);
         if (atNanos == Long.MAX_VALUE) {
-            if (!leads || !contacts.anyOlder() || raft.checkIdle(contacts, nowNanos)) {
-                return atNanos;
-            }
-            atNanos = raft.nextDeadline() + patienceNanos;
+            return atNanos;
         }
         // Only these roles lose their progress by a timeout. A late answer to a pre-vote counts in the next round.
         boolean awaitsAnswers = leads || status.role() == RoleName.CANDIDATE;

@@ -104,7 +104,7 @@ final class LeaderMoves {
     }
 
     /**
-     * Returns whether a drain keeps a leadership that has returned repeatedly. A leader of release 0.2.0 ignores the
+     * Returns whether a drain keeps a leadership that has returned repeatedly. A leader without a host ignores the
      * drain, and returns each leadership to a voter with a higher priority.
      */
     private boolean keepsReturned(GroupLeadership group, long nowNanos) {

@@ -32,6 +32,7 @@ final class PeerHost {
 
     private volatile HostRow hostRow = HostRow.ABSENT;
     private volatile int leaders;
+    private volatile boolean tooOld;
 
     private volatile long heardAtNanos;
     private volatile long version;
@@ -93,9 +94,9 @@ final class PeerHost {
         return table.withoutLeader();
     }
 
-    /** Returns whether the host reads {@link Notice.Rows} and {@link Notice.Commits}, and asks for lost commits. */
-    boolean readsNotices() {
-        return version < 0;
+    /** Returns whether the latest heartbeat came from a release before 0.7.0. All groups then ignore the host. */
+    boolean isTooOld() {
+        return tooOld;
     }
 
     /** Returns the version of this host's table that the other host has. */
@@ -113,6 +114,10 @@ final class PeerHost {
     }
 
     synchronized void received(HostHeartbeat heartbeat, long nowNanos) {
+        tooOld = heartbeat.version() > 0;
+        if (tooOld) {
+            return;
+        }
         answers = true;
         arrivals.heartbeatArrived(nowNanos);
         acknowledged = heartbeat.acknowledged();
@@ -160,19 +165,12 @@ final class PeerHost {
         return awaitsAnswer;
     }
 
-    synchronized boolean needsAllRows() {
-        return version != 0 && !hostRow.readsParts();
-    }
-
     synchronized boolean isSilent() {
         return version == 0;
     }
 
     private void update(long newVersion, Map<Long, GroupRow> sent, boolean complete) {
         HostRow previousRow = hostRow;
-        boolean previouslyAll = needsAllRows();
-        // After an upgrade or a rollback, the groups must follow other rules, even if their rows are the same.
-        boolean otherRelease = newVersion < 0 != readsNotices();
         Map<Long, GroupRow> next = new HashMap<>(sent);
         version = newVersion;
         hostRow = HostRow.takeFrom(next);
@@ -181,9 +179,9 @@ final class PeerHost {
         }
         next.entrySet()
                 .removeIf(row ->
-                        !table.put(row.getKey(), row.getValue().term() < 0 ? null : row.getValue()) && !otherRelease);
+                        !table.put(row.getKey(), row.getValue().term() < 0 ? null : row.getValue()));
         leaders = (complete ? table.leaders() : 0) + hostRow.otherLeaders();
-        if (!hostRow.equals(previousRow) || needsAllRows() != previouslyAll) {
+        if (!hostRow.equals(previousRow)) {
             changed.accept(HostHeartbeats.GROUP);
         }
         next.keySet().forEach(group -> changed.accept(new GroupId(group)));

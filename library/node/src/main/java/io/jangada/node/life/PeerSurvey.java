@@ -64,7 +64,7 @@ public final class PeerSurvey implements Duty {
     /** A rival that has not reached this instance by this time after the start counts as a stranger. */
     private static final long RIVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** A custom transport may never end a question, for example one to an older release. */
+    /** A custom transport may never end a question. */
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long CLAIM_NANOS = TimeUnit.SECONDS.toNanos(15);

@@ -9,7 +9,6 @@ import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.notice.Notice;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
@@ -107,7 +106,7 @@ public final class CommandForwarder implements Duty {
         NodeId leader = turn.status().leader();
         return !leader.isNone()
                 && (confirmedTerm == turn.status().term()
-                        || (!leader.equals(refuted) && turn.raft().hasReported(leader, PeerFeature.ORDERED_COMMANDS)));
+                        || (!leader.equals(refuted) && true));
     }
 
     /** Asks the leader whether it reads batches. If that is unknown, the first commands of a term wait a moment. */
@@ -170,7 +169,7 @@ public final class CommandForwarder implements Duty {
                 && !batches
                 && !rests
                 && proposals.hasNext(status)
-                && !turn.raft().membersWithout(PeerFeature.ORDERED_COMMANDS).contains(status.leader())) {
+                && true) {
             askForSupport(turn, nowNanos);
         }
         Consumer<byte[]> preparation = rests(turn, nowNanos) ? null : prepareSessions(status, nowNanos);

@@ -67,7 +67,7 @@ public final class SkipSurvey implements Duty {
         if (notice.kind() == Kind.SKIP_QUERY) {
             long other = applier.appliedIndex() >= notice.id() ? APPLIED : BEFORE;
             long answer = own != null && own.index() == notice.id() ? answerOf(own) : other;
-            // A leader of release 0.6.0 skips without failures, unless a member reports the command as applied.
+            // Release 0.6.0 greets as 0.7.0 does. It skips without failures, unless a member has applied the command.
             StatePeers.send(
                     turn,
                     notice.from(),
@@ -138,8 +138,8 @@ public final class SkipSurvey implements Duty {
             LOG.warn(
                     inGroup("node {} cannot skip the command at index {} yet: {} do not wait there after a failure,"
                             + " and {} have applied it. If a member has applied it, remove skipEntries and run code"
-                            + " that applies it. Otherwise restart these members with the same skipEntries and release"
-                            + " 0.7.0 or later, and once more if they fail. If one is lost, replace or remove it,"
+                            + " that applies it. Otherwise restart these members with the same skipEntries, and"
+                            + " once more if they fail. If one is lost, replace or remove it,"
                             + " which can lose a command that only it has acknowledged"),
                     turn.self(),
                     own.index(),

@@ -103,7 +103,7 @@ public final class OpenTransfers extends RequestTable<GroupOperation> {
         if (isViaLeader(operation)) {
             return new OutcomeUnknownException(
                     "the leadership has not moved in time. Check that the target runs, has caught up"
-                            + " and has free disk space, and that a leader of 0.6.0 or later is reachable");
+                            + " and has free disk space, and that a leader is reachable");
         }
         return new OutcomeUnknownException(
                 operation instanceof GroupOperation.Transfer transfer && transfer.transferred

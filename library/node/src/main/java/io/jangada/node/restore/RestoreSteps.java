@@ -9,8 +9,6 @@ import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Entry;
-import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
@@ -22,7 +20,6 @@ import io.jangada.node.request.Inbox;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
 import java.io.InterruptedIOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -156,13 +153,7 @@ final class RestoreSteps {
         if (overdue) {
             return failed("the time ran out while this node " + step.activity + ". Retry with a longer timeout", null);
         }
-        List<NodeId> outdated = turn.raft().membersWithout(PeerFeature.RESTORES);
-        return outdated.isEmpty()
-                ? null
-                : failed(
-                        "the members " + outdated + " run an older version of Jangada, which cannot read a backup from"
-                                + " the log. Upgrade or remove them first",
-                        null);
+        return null;
     }
 
     /**

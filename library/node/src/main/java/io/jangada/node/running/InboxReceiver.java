@@ -7,14 +7,12 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
 import io.jangada.node.leadership.LeaderExit;
 import io.jangada.node.life.PeerSurvey;
 import io.jangada.node.life.Standing;
 import io.jangada.node.loop.RequestSubmitter;
 import io.jangada.node.request.Inbox;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,25 +31,9 @@ public record InboxReceiver(
 
     @Override
     public void peerConnected(NodeId peer, long incarnation) {
-        peerConnected(peer, incarnation, false);
-    }
-
-    @Override
-    public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
         exit.heard(peer);
-        inbox.event(new Event.PeerConnected(peer, incarnation, readsIdentity));
+        inbox.event(new Event.PeerConnected(peer, incarnation));
         inbox.report(new Inbox.Connected(peer));
-    }
-
-    @Override
-    public void peerReadsWitnesses(NodeId peer, boolean reads) {
-        inbox.event(new Event.PeerVersion(peer, reads));
-    }
-
-    @Override
-    public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
-        inbox.event(new Event.PeerFeatures(peer, features));
-        peerConnected(peer, incarnation, features.contains(PeerFeature.GROUP_IDENTITY));
     }
 
     @Override

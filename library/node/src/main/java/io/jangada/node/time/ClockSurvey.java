@@ -2,25 +2,20 @@ package io.jangada.node.time;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
-import io.jangada.api.ReadLevel;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.node.compare.StatePeers;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.request.Inbox;
-import io.jangada.node.request.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +36,6 @@ public final class ClockSurvey implements Duty {
     private long number;
     private boolean asks;
     private boolean known;
-    /** Succeeds if a quorum is reachable. Its silence then shows older releases, whatever the transport reports. */
-    private @Nullable CompletableFuture<?> read;
     /** The clocks of this node at the start of the latest survey. */
     private long startNanos;
 
@@ -98,9 +91,6 @@ public final class ClockSurvey implements Duty {
         }
         answers.put(turn.self(), startMillis);
         List<NodeId> voters = new ArrayList<>(turn.members().voters());
-        // Releases without that feature do not answer.
-        voters.removeAll(turn.raft().membersWithout(PeerFeature.ORDERED_COMMANDS));
-        boolean reachesQuorum = read != null && read.isDone() && !read.isCompletedExceptionally();
         List<Long> times = voters.stream()
                 .filter(answers::containsKey)
                 .map(voter -> answers.getOrDefault(voter, 0L))
@@ -111,7 +101,7 @@ public final class ClockSurvey implements Duty {
                 .count();
         boolean complete = 2 * confirming > voters.size() || times.size() == voters.size();
         if (complete
-                || (turn.nowNanos() - startNanos >= turn.electionNanos() && (answers.size() > 1 || reachesQuorum))) {
+                || (turn.nowNanos() - startNanos >= turn.electionNanos() && answers.size() > 1)) {
             conclude(times.isEmpty() ? 0 : startMillis - times.get((times.size() - 1) / 2), turn);
             int majority = voters.size() / 2 + 1;
             long proven = times.size() < majority ? 0 : startMillis - times.get(majority - 1);
@@ -119,11 +109,6 @@ public final class ClockSurvey implements Duty {
         } else if (turn.nowNanos() - startNanos >= turn.electionNanos()) {
             asks = false;
         } else if (turn.nowNanos() >= askAtNanos) {
-            if (!known && askAtNanos != startNanos && (read == null || read.isCompletedExceptionally())) {
-                var probe =
-                        new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, turn.nowNanos() + turn.patienceNanos());
-                read = inbox.offer(probe) ? probe.future : null;
-            }
             askAtNanos = turn.nowNanos() + turn.timing().heartbeatIntervalNanos();
             voters.removeAll(answers.keySet());
             voters.forEach(voter -> StatePeers.send(turn, voter, Kind.CLOCK_QUERY, number, 0, 0));
@@ -141,7 +126,6 @@ public final class ClockSurvey implements Duty {
         }
         aheadMillis = differenceMillis > TOLERANCE_MILLIS ? differenceMillis : 0;
         known = true;
-        read = null;
         asks = false;
     }
 }

@@ -162,9 +162,9 @@ public final class FrameDecoder {
     private Message message(MessageType type, long term, ByteBuffer body) throws MalformedFrameException {
         return switch (type) {
             case PRE_VOTE_REQUEST -> new PreVoteRequest(from, to, term, index(body), term(body));
-            case PRE_VOTE_RESPONSE -> new PreVoteResponse(from, to, term, term(body), flag(body), flag(body));
+            case PRE_VOTE_RESPONSE -> new PreVoteResponse(from, to, term, term(body), vote(body));
             case VOTE_REQUEST -> new VoteRequest(from, to, term, index(body), term(body), flag(body));
-            case VOTE_RESPONSE -> new VoteResponse(from, to, term, flag(body), flag(body));
+            case VOTE_RESPONSE -> new VoteResponse(from, to, term, vote(body));
             case APPEND_REQUEST -> appendRequest(term, body);
             case APPEND_RESPONSE -> appendResponse(term, body);
             case HEARTBEAT_REQUEST -> new HeartbeatRequest(from, to, term, body.getLong(), index(body));
@@ -418,6 +418,13 @@ public final class FrameDecoder {
 
     private static long term(ByteBuffer body) throws MalformedFrameException {
         return position("term", body.getLong());
+    }
+
+    /** Reads whether a vote is granted, and the unused flag after that. */
+    private static boolean vote(ByteBuffer body) throws MalformedFrameException {
+        boolean granted = flag(body);
+        flag(body);
+        return granted;
     }
 
     private static boolean flag(ByteBuffer body) throws MalformedFrameException {

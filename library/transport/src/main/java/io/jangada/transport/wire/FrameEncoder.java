@@ -177,7 +177,7 @@ public final class FrameEncoder implements MessageHandler {
     public void onPreVoteResponse(PreVoteResponse message) {
         target.putLong(message.currentTerm());
         putBoolean(message.granted());
-        putBoolean(message.doubtful());
+        putBoolean(false);
     }
 
     @Override
@@ -190,7 +190,7 @@ public final class FrameEncoder implements MessageHandler {
     @Override
     public void onVoteResponse(VoteResponse message) {
         putBoolean(message.granted());
-        putBoolean(message.doubtful());
+        putBoolean(false);
     }
 
     @Override

@@ -32,7 +32,7 @@ public record GreetingAnswer(int version, int code, long incarnation, String tex
     private static final int INCARNATION_AT = 8;
     private static final int TEXT_AT = 16;
 
-    /** Returns an accepting answer without features, as release 0.1.0 sends it. */
+    /** Returns an accepting answer without an announcement, for a look-up or a question. */
     public static GreetingAnswer accepted(long incarnation) {
         return new GreetingAnswer(Protocol.VERSION, ACCEPTED, incarnation, "");
     }
@@ -59,7 +59,7 @@ public record GreetingAnswer(int version, int code, long incarnation, String tex
         return code == ACCEPTED;
     }
 
-    /** Returns the features and groups in an accepting answer. */
+    /** Returns the release and the groups in an accepting answer. */
     public Announcement announcement() {
         return Announcement.ofText(text);
     }

@@ -63,9 +63,9 @@ public final class Frames {
         long id = random.nextLong();
         return switch (random.nextInt(20)) {
             case 0 -> new PreVoteRequest(from, to, term, a, b);
-            case 1 -> new PreVoteResponse(from, to, term, a, random.nextBoolean(), random.nextBoolean());
+            case 1 -> new PreVoteResponse(from, to, term, a, random.nextBoolean());
             case 2 -> new VoteRequest(from, to, term, a, b, random.nextBoolean());
-            case 3 -> new VoteResponse(from, to, term, random.nextBoolean(), random.nextBoolean());
+            case 3 -> new VoteResponse(from, to, term, random.nextBoolean());
             case 4 -> new AppendRequest(from, to, term, a, b, entries(random, a), position(random));
             case 5 ->
                 new AppendResponse(from, to, term, random.nextBoolean(), a, b, position(random), random.nextBoolean());

@@ -61,8 +61,8 @@ class GoldenBytesTest {
     @Test
     void preVoteResponse() throws MalformedFrameException {
         golden(
-                new PreVoteResponse(FROM, TO, TERM, 9, true, true),
-                "00000030 03 02 " + COMMON + "0000000000000009 01 01 bc31b2b5");
+                new PreVoteResponse(FROM, TO, TERM, 9, true),
+                "00000030 03 02 " + COMMON + "0000000000000009 01 00 4e5a31b6");
     }
 
     @Test
@@ -74,7 +74,7 @@ class GoldenBytesTest {
 
     @Test
     void voteResponse() throws MalformedFrameException {
-        golden(new VoteResponse(FROM, TO, TERM, true, false), "00000028 03 04 " + COMMON + "01 00 4eab614e");
+        golden(new VoteResponse(FROM, TO, TERM, true), "00000028 03 04 " + COMMON + "01 00 4eab614e");
     }
 
     @Test

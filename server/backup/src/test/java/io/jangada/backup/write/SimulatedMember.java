@@ -16,7 +16,6 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.auth.Access;
@@ -35,7 +34,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -203,7 +201,7 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
     void connect(SimulatedMember peer) {
         if (!peer.equals(this)) {
             requireNonNull(receiver)
-                    .peerConnected(NodeId.of(peer.host.number), peer.incarnation, EnumSet.allOf(PeerFeature.class));
+                    .peerConnected(NodeId.of(peer.host.number), peer.incarnation);
         }
     }
 

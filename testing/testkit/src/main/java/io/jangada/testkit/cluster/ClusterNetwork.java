@@ -109,8 +109,8 @@ final class ClusterNetwork {
             MessageReceiver mine = receiver;
             MessageReceiver others = other.receiver;
             if (mine != null && others != null) {
-                mine.peerConnected(other.self, other.incarnation, true);
-                others.peerConnected(self, incarnation, true);
+                mine.peerConnected(other.self, other.incarnation);
+                others.peerConnected(self, incarnation);
             }
         }
 

@@ -61,11 +61,11 @@ final class SampleMessages {
         SnapshotMeta snapshot = new SnapshotMeta(30, 7, new MembershipAt(23, MEMBERSHIP), 1L << 33, -8, 90);
         return List.of(
                 new PreVoteRequest(from, to, term, 20, 3),
-                new PreVoteResponse(from, to, term, 9, true, true),
-                new PreVoteResponse(from, to, term, 9, false, false),
+                new PreVoteResponse(from, to, term, 9, true),
+                new PreVoteResponse(from, to, term, 9, false),
                 new VoteRequest(from, to, term, 20, 3, true),
-                new VoteResponse(from, to, term, true, true),
-                new VoteResponse(from, to, term, true, false),
+                new VoteResponse(from, to, term, true),
+                new VoteResponse(from, to, term, false),
                 new AppendRequest(from, to, term, 20, 3, entries, 19),
                 new AppendResponse(from, to, term, true, 23, 0, 0, false),
                 new AppendResponse(from, to, term, false, 20, 2, 17, true),

@@ -114,7 +114,7 @@ record TransportChecks(TransportFixture fixture) {
             };
             wiped.transport.members(FIRST, membership(one, wiped));
             for (int attempt = 0; attempt < 10; attempt++) {
-                Message vote = wiped.send(FIRST, term -> new VoteResponse(wiped.id, one.id, term, true, false));
+                Message vote = wiped.send(FIRST, term -> new VoteResponse(wiped.id, one.id, term, true));
                 ledger.awaitAny(List.of(vote), 20);
             }
         }

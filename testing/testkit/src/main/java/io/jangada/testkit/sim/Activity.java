@@ -55,7 +55,7 @@ public enum Activity {
     WITNESSES,
     /** Some members have the priority {@code NEVER_LEADS}. */
     NEVER_LEADS,
-    /** Some initial members announce a released version, until a restart upgrades them. */
+    /** Some nodes announce the last release. A restart can upgrade a node, or roll it back. */
     MIXED_VERSIONS,
     /** Followers reject commands and membership changes instead of forwarding them. */
     NO_FORWARDING,

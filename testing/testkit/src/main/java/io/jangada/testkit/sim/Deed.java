@@ -112,10 +112,12 @@ public enum Deed {
     GROUP_IDENTIFIED,
     /** A node has learned of its removal without the entry that removes it. */
     LATE_REMOVAL,
-    /** A node has connected to a peer with an older version. */
-    OLDER_PEER,
-    /** A node has restarted with a newer version. */
+    /** A node has restarted with the last release instead of this one. */
+    ROLLBACK,
+    /** A node has restarted with this release instead of the last one. */
     UPGRADE,
+    /** A node has found that all members run this release. */
+    RELEASE_CONFIRMED,
     /** A transport has reported a stopped peer as unreachable. */
     REPORTED_DEAD,
     /** A transport has reported a running peer as unreachable. */

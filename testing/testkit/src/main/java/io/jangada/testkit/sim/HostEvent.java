@@ -75,9 +75,5 @@ public enum HostEvent {
     /** The state machine of a further group has failed to restore a snapshot. */
     RESTORE_FAILED,
     /** A replica without a leader has learned the later members of its group from a host that has removed it. */
-    MOVE_REPORTED,
-    /** A host that behaved as release 0.6.0 has restarted with the current behavior. */
-    HOST_UPGRADED,
-    /** A host has restarted with the behavior of release 0.6.0. */
-    HOST_ROLLED_BACK
+    MOVE_REPORTED
 }

@@ -97,6 +97,11 @@ public final class LocalNodeProcess implements SimProcess {
     }
 
     @Override
+    public CompletableFuture<Boolean> allMembersUpgraded() {
+        return local.allMembersUpgraded();
+    }
+
+    @Override
     public RaftNode<Long> node() {
         return node;
     }

@@ -55,6 +55,11 @@ public interface SimProcess {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** See {@code LocalNode.allMembersUpgraded}. */
+    default CompletableFuture<Boolean> allMembersUpgraded() {
+        return CompletableFuture.completedFuture(false);
+    }
+
     /** Starts a node on a machine. */
     @FunctionalInterface
     interface Factory {

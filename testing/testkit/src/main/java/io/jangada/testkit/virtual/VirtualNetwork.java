@@ -6,10 +6,8 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.testkit.sim.Scheduler;
 import io.jangada.testkit.sim.SimRandom;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -164,8 +162,8 @@ public final class VirtualNetwork {
             for (Endpoint peer : endpoints.values()) {
                 MessageReceiver other = peer.receivers.get(group);
                 if (other != null && !peer.id.equals(id) && peer.process.isAlive() && process.isAlive()) {
-                    own.peerConnected(peer.id, peer.incarnation, EnumSet.allOf(PeerFeature.class));
-                    other.peerConnected(id, incarnation, EnumSet.allOf(PeerFeature.class));
+                    own.peerConnected(peer.id, peer.incarnation);
+                    other.peerConnected(id, incarnation);
                 }
             }
         }

@@ -113,10 +113,10 @@ final class BrokenPartsTest {
 
     @TestFactory
     List<DynamicTest> transports() {
-        Replacement noDoubts = argument(
+        Replacement alwaysGranted = argument(
                 1,
                 message -> message instanceof VoteResponse vote
-                        ? new VoteResponse(vote.from(), vote.to(), vote.term(), vote.granted(), false)
+                        ? new VoteResponse(vote.from(), vote.to(), vote.term(), true)
                         : message);
         Replacement throwing = (arguments, original) -> {
             if (((Message) arguments[1]).to().value() > 3) {
@@ -134,7 +134,7 @@ final class BrokenPartsTest {
         ConformanceSuite anonymous =
                 ConformanceSuite.forTransport(config -> TcpTransport.start(config.withIncarnation(0)));
         return List.of(
-                finds("loses a field", transport("send", noDoubts), "messages", "was changed"),
+                finds("loses a field", transport("send", alwaysGranted), "messages", "was changed"),
                 finds("mixes groups", transport("send", argument(0, group -> GroupId.FIRST)), "groups", "arrived at"),
                 finds("throws for an unknown peer", transport("send", throwing), "an unreachable", "unknown peer"),
                 finds("reports sent messages as not sent", transport("register", wrongReport), "groups", "notSent"),

@@ -24,7 +24,6 @@ import io.jangada.node.Worker;
 import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.thread.Rounds;
 import io.jangada.testkit.disk.SimDisk;
-import io.jangada.testkit.sim.node.OlderRelease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
@@ -57,7 +56,6 @@ final class DetectionHosts {
     private final Clock clock = new VirtualClock(() -> {});
     private BooleanSupplier done = () -> true;
 
-    /** @param olderShare the probability that a host behaves as the {@link OlderRelease} */
     DetectionHosts(SimRandom chance, double olderShare) {
         this.chance = chance;
         for (int id = 1; id <= 3; id++) {
@@ -179,7 +177,7 @@ final class DetectionHosts {
                 running = RaftHost.builder()
                         .self(id, address())
                         .environment(this)
-                        .transport(unused -> older ? new OlderRelease(this) : this)
+                        .transport(unused -> this)
                         .segmentBytes(64 << 10)
                         .spreadLeaders(false)
                         .start();

@@ -47,8 +47,6 @@ enum LastingFailure {
     SLOW_REPLACEMENT_OF_A_WITNESS,
     /** A member loses its data, is removed, and is added again under its old id. */
     WIPED_MEMBER_ADDED_AGAIN,
-    /** The only member with the first released version is removed while it lags. The group then gets its identity. */
-    REMOVAL_OF_AN_OLD_VERSION,
     /** The addition of a node reaches only that node. The next leader must add it again. */
     LOST_ADDITION,
     /** A disconnected leader appends commands and a membership, while the others remove it. It must learn that. */
@@ -112,7 +110,7 @@ enum LastingFailure {
                 switch (this) {
                     case ERASED_MAJORITY,
                             WIPED_MEMBER_ADDED_AGAIN,
-                            REMOVAL_OF_AN_OLD_VERSION,
+                            
                             LOST_ADDITION,
                             REMOVAL_OF_A_DISCONNECTED_LEADER -> true;
                     case REPLACEMENT_OF_A_DEAD_MEMBER, SLOW_REPLACEMENT_OF_A_WITNESS -> chance.chance(0.5);
@@ -189,7 +187,6 @@ enum LastingFailure {
             case REPLACEMENT_OF_A_DEAD_MEMBER -> members::replaceDeadMember;
             case SLOW_REPLACEMENT_OF_A_WITNESS -> members::replaceWitnessSlowly;
             case WIPED_MEMBER_ADDED_AGAIN -> members::addWipedMemberAgain;
-            case REMOVAL_OF_AN_OLD_VERSION -> members.prepareOldVersion();
             case LOST_ADDITION -> members::loseAddition;
             case REMOVAL_OF_A_DISCONNECTED_LEADER -> members::removeDisconnectedLeader;
             case HUNG_STATE_MACHINE -> state::hangStateMachine;

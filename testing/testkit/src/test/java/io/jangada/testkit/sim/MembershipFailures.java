@@ -10,7 +10,6 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.sim.node.SimNode;
-import io.jangada.testkit.sim.world.AnnouncedVersion;
 import java.util.concurrent.CompletableFuture;
 
 /** The scripts of the {@link LastingFailure}s that hit membership changes. */
@@ -35,7 +34,6 @@ final class MembershipFailures {
         group.after(3, group.network()::heal);
     }
 
-    /** After their restart, the other members know nothing about the version of the dead one. */
     void replaceDeadMember() {
         SimNode dead = chance.pick(group.founders());
         dead.crash(true);
@@ -100,31 +98,6 @@ final class MembershipFailures {
         group.await(
                 "node " + node.id() + " has caught up or stopped",
                 () -> !node.isUp() || CalmGroup.reports(node, status -> status.appliedIndex() >= index));
-    }
-
-    /** Gives one member the first released version, and returns the action that removes it. */
-    Runnable prepareOldVersion() {
-        SimNode old = chance.pick(group.founders());
-        group.world().roster().setVersion(old.id(), AnnouncedVersion.FIRST_RELEASE);
-        return () -> {
-            if (chance.chance(0.5)) {
-                old.holdJournal(true);
-            } else {
-                group.isolate(old);
-            }
-            if (chance.chance(0.5)) {
-                long endNanos = group.world().scheduler().now() + group.nanos(4);
-                group.takeSnapshots(0.3, () -> group.world().scheduler().now() > endNanos);
-            }
-            group.after(
-                    group.between(0, 2),
-                    () -> remove(old, () -> {
-                        group.after(group.between(0, 2), group.network()::heal);
-                        group.await(
-                                "the group has an identity",
-                                () -> group.membership().identity() != 0);
-                    }));
-        };
     }
 
     void loseAddition() {

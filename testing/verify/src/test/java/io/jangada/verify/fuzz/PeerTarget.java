@@ -99,9 +99,9 @@ final class PeerTarget implements FuzzTarget {
         SnapshotMeta snapshot = new SnapshotMeta(4, 2, new MembershipAt(3, Samples.MEMBERSHIP), 9, 1, 2);
         return List.of(
                 new PreVoteRequest(ONE, TWO, 3, 4, 2),
-                new PreVoteResponse(ONE, TWO, 3, 2, true, false),
+                new PreVoteResponse(ONE, TWO, 3, 2, true),
                 new VoteRequest(ONE, TWO, 3, 4, 2, true),
-                new VoteResponse(ONE, TWO, 3, true, false),
+                new VoteResponse(ONE, TWO, 3, true),
                 new AppendRequest(ONE, TWO, 3, 4, 2, Samples.entries(5, 3), 4),
                 new AppendResponse(ONE, TWO, 3, false, 4, 2, 1, false),
                 new HeartbeatRequest(ONE, TWO, 3, 1, 4),

@@ -7,7 +7,6 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.node.SimNode;
-import io.jangada.testkit.sim.world.AnnouncedVersion;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,15 +43,11 @@ final class MembershipChangeGenerator {
             }
         }
         MembershipChange change = MembershipChange.of(steps.values().toArray(new MembershipStep[0]));
-        boolean namesWitness = change.steps().stream().anyMatch(AnnouncedVersion::namesWitness);
-        if (namesWitness && world.roster().versionOf(at.id()) == AnnouncedVersion.FIRST_RELEASE) {
-            return null;
-        }
         if (chance.chance(0.4)) {
             long present = world.checks().membership().index();
             change = change.ifAt(chance.chance(0.85) ? present : present + 1);
         }
-        // A forced change skips the checks that a witness needs: those of the versions, and of its deleted entries.
+        // A forced change skips the check of the entries that a witness has deleted.
         boolean mayForce = nodes.stream().noneMatch(SimNode::isWitness);
         return mayForce && chance.chance(0.1) ? change.forced() : change;
     }
@@ -109,10 +104,10 @@ final class MembershipChangeGenerator {
         }
         double kind = chance.unit();
         if (kind < 0.35) {
-            return new MembershipStep.AddLearner(node, newcomer(node));
+            return new MembershipStep.AddLearner(node, info(node));
         }
         return kind < 0.7
-                ? new MembershipStep.AddVoter(node, newcomer(node))
+                ? new MembershipStep.AddVoter(node, info(node))
                 : replacing(node, chance.pick(membership.voters()));
     }
 
@@ -133,13 +128,7 @@ final class MembershipChangeGenerator {
     }
 
     private MembershipStep replacing(NodeId node, NodeId leaving) {
-        return new MembershipStep.Replace(node, newcomer(node), leaving);
-    }
-
-    /** Returns the properties of a node that joins. It needs a version that can read the log of the group. */
-    private MemberInfo newcomer(NodeId node) {
-        world.roster().upgrade(node);
-        return info(node);
+        return new MembershipStep.Replace(node, info(node), leaving);
     }
 
     private MemberInfo info(NodeId node) {

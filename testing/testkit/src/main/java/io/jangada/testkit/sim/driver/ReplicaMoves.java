@@ -6,7 +6,6 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.HostEvent;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.node.FurtherGroup;
@@ -66,14 +65,9 @@ final class ReplicaMoves {
                 .host(HostEvent.ADDRESS_MISTYPED, mistypes ? 1 : 0));
     }
 
-    /** A group can return only if all its members run the current version. */
     private boolean isFree(FurtherGroup group, SimHost host) {
         GroupOnHost previous = group.on(host);
-        return !host.isWiped() && (previous == null || (previous.isDeleted() && allowsReturns()));
-    }
-
-    private boolean allowsReturns() {
-        return !world.plan().has(Activity.MIXED_VERSIONS);
+        return !host.isWiped() && (previous == null || previous.isDeleted());
     }
 
     /** Moves a voter to this host, or adds a member. Its node often starts after the leader has become idle. */
@@ -132,8 +126,7 @@ final class ReplicaMoves {
                 .filter(node -> node.isMemberOf(membership) && !node.isDoomed())
                 .filter(node -> membership.isVoter(node.host().id()))
                 .count();
-        return allowsReturns()
-                && world.plan().decay().kinds().isEmpty()
+        return world.plan().decay().kinds().isEmpty()
                 && replica.node() != null
                 && membership.isVoter(replica.host().id())
                 && present >= 3;

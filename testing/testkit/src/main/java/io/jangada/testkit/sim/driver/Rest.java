@@ -4,7 +4,6 @@ import io.jangada.api.NodeStatus;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.node.SimClients;
 import io.jangada.testkit.sim.node.SimNode;
 import io.jangada.testkit.sim.world.SimWorld;
@@ -144,8 +143,7 @@ final class Rest implements Ending.Phase {
             Membership known = status.raft().currentMembership();
             boolean canAsk = known.identity() != 0
                     && known.isMember(node.id())
-                    && known.members().stream().anyMatch(current::isMember)
-                    && !world.plan().has(Activity.MIXED_VERSIONS);
+                    && known.members().stream().anyMatch(current::isMember);
             // A node whose membership lacks its incarnation accepts only the report of a leader. After the leader has
             // compacted its log, only the node itself can know that its addition was committed.
             boolean knowsLeader = nodes.stream().anyMatch(other -> other.leads() && known.isMember(other.id()));

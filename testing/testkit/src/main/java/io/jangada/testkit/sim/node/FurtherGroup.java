@@ -11,7 +11,6 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.Majority;
 import io.jangada.testkit.check.SafetyViolation;
-import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.Harm;
 import io.jangada.testkit.sim.HostEvent;
@@ -34,7 +33,6 @@ public final class FurtherGroup {
     private final SimWorld world;
     private final Counts hostStats;
     private final GroupId id;
-    private final boolean hostsMixVersions;
     private final FurtherClients clients;
     private final Map<NodeId, GroupOnHost> nodes = new TreeMap<>();
     private @Nullable Probe probe;
@@ -46,7 +44,6 @@ public final class FurtherGroup {
         this.world = hosts.ofGroup(id, initial);
         this.hostStats = hosts.stats();
         this.id = id;
-        this.hostsMixVersions = hosts.plan().has(Activity.MIXED_VERSIONS);
         this.clients = new FurtherClients(world, hostStats);
         founders.forEach(host -> add(host, initial));
     }
@@ -94,11 +91,11 @@ public final class FurtherGroup {
         return running().stream().filter(GroupOnHost::leads).toList();
     }
 
-    /** Checks that no replica gets a vote before its state machine has state. An older version reports none. */
+    /** Checks that no replica gets a vote before its state machine has state. */
     void checkNewVoters(Membership membership) {
         for (GroupOnHost node : nodes.values()) {
             NodeId voter = node.host().id();
-            if (node.awaitsState() && node.isMemberOf(membership) && membership.isVoter(voter) && !hostsMixVersions) {
+            if (node.awaitsState() && node.isMemberOf(membership) && membership.isVoter(voter)) {
                 world.checks()
                         .report(new SafetyViolation(
                                 "MembershipSafety", "node " + voter + " gets a vote before its state"));

@@ -1,9 +1,8 @@
 package io.jangada.testkit.sim.node;
 
+import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.AppendRequest;
-import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
-import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
 import io.jangada.core.replication.Notices;
@@ -11,7 +10,6 @@ import io.jangada.testkit.check.LeasePromises;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.state.SimCommand;
-import io.jangada.testkit.sim.world.AnnouncedVersion;
 import io.jangada.testkit.sim.world.Plans;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.util.List;
@@ -33,8 +31,7 @@ final class MessageChecks {
         }
     }
 
-    /** @param greeted whether the sender knows the version of the receiver */
-    void sent(Message message, boolean greeted) {
+    void sent(Message message) {
         world.checks().sent(message);
         world.reads().sent(message);
         if (world.plan().has(Activity.LEASE_READS)) {
@@ -42,10 +39,6 @@ final class MessageChecks {
         }
         if (message instanceof AppendRequest append) {
             append.entries().forEach(entry -> world.bound().appended(SimCommand.serialOf(entry), entry.term()));
-        } else if (message instanceof ForwardRequest
-                && message.term() > 0
-                && (!greeted || world.plan().has(Activity.MIXED_VERSIONS))) {
-            world.order().usesOlderLeader(message.from());
         } else if (Notices.decode(message) instanceof Notice.Commands batch) {
             List<Long> serials =
                     batch.commands().stream().map(SimCommand::serialOf).toList();
@@ -53,19 +46,11 @@ final class MessageChecks {
         }
     }
 
-    void received(Message message, AnnouncedVersion version) {
-        if (!version.reads(message) && !isReplacedIn(message)) {
+    void received(Message message) {
+        if (message instanceof ExtensionMessage) {
             world.checks()
-                    .report(new SafetyViolation(
-                            "Compatibility",
-                            "node " + message.to() + " has the version " + version + ", which cannot read " + message));
+                    .report(new SafetyViolation("Compatibility", "a custom transport cannot carry " + message));
         }
         world.checks().received(message);
-    }
-
-    /** A witness may replace a member whose version is unknown. That member need not read the later snapshots. */
-    private static boolean isReplacedIn(Message message) {
-        return message instanceof SnapshotRequest piece
-                && piece.snapshot().membership().membership().promotions().containsValue(message.to());
     }
 }

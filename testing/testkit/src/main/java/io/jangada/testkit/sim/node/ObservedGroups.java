@@ -8,12 +8,10 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.node.SharedTransport;
 import io.jangada.transport.PeerFrames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Set;
 
 /** The transport of a host that reports the messages of its further groups to their checkers. */
 record ObservedGroups(SimHost host, Transport network) implements Transport {
@@ -81,11 +79,6 @@ record ObservedGroups(SimHost host, Transport network) implements Transport {
         @Override
         public void peerConnected(NodeId peer, long incarnation) {
             receiver.peerConnected(peer, incarnation);
-        }
-
-        @Override
-        public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
-            receiver.peerConnected(peer, incarnation, features);
         }
     }
 }

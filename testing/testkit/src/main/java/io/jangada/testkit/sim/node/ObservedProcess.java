@@ -90,6 +90,11 @@ public final class ObservedProcess implements SimProcess {
     }
 
     @Override
+    public CompletableFuture<Boolean> allMembersUpgraded() {
+        return real.allMembersUpgraded();
+    }
+
+    @Override
     public RaftNode<Long> node() {
         return real.node();
     }

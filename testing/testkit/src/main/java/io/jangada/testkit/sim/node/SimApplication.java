@@ -196,6 +196,7 @@ public final class SimApplication {
         SimComparisons comparisons = new SimComparisons(world, processes);
         repeat(SimStateMachine.isCompared(world.chance()), 2, comparisons::compare);
         repeat(SimStateMachine.isCompared(world.chance()), 3, comparisons::askVersion);
+        repeat(Activity.MIXED_VERSIONS, 2, comparisons::askRelease);
         repeat(Activity.RESTORES, 8, restores::save);
         repeat(
                 Activity.RESTORES,

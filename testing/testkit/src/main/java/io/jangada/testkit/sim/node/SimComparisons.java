@@ -1,5 +1,6 @@
 package io.jangada.testkit.sim.node;
 
+import java.util.function.BooleanSupplier;
 import io.jangada.api.Observation;
 import io.jangada.api.StateComparison;
 import io.jangada.core.model.Membership;
@@ -13,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls that compare the digests and the versions of the members. */
+/** The calls that compare the digests, the versions and the releases of the members. */
 record SimComparisons(SimWorld world, Map<NodeId, ObservedProcess> processes) {
     /** The simulated state machine is deterministic, so each alarm is a violation. */
     static void watch(ObservedProcess process) {
@@ -55,13 +56,7 @@ record SimComparisons(SimWorld world, Map<NodeId, ObservedProcess> processes) {
                         .handle((all, failure) -> failure == null ? Collections.min(all.values()) : 0);
         process.expectEnd("lowestStateMachineVersion", asked, null);
         process.then(asked, (lowest, failure) -> {
-            // The checkers see a removal that this turn has committed only after the turn.
-            boolean current = process.node().status().raft().commitIndex()
-                    <= world.checks().committed();
-            if (lowest != null
-                    && lowest > 0
-                    && current
-                    && members.equals(world.checks().currentMembership())) {
+            if (lowest != null && lowest > 0 && stillHas(members, process)) {
                 world.stats().deed(Deed.VERSION_CONFIRMED);
                 versions.forEach((member, version) -> {
                     if (version < lowest && processes.containsValue(member)) {
@@ -70,5 +65,30 @@ record SimComparisons(SimWorld world, Map<NodeId, ObservedProcess> processes) {
                 });
             }
         });
+    }
+
+    /** A node may confirm an upgrade only if all members have had this release at one moment of the call. */
+    void askRelease(ObservedProcess process) {
+        if (world.roster().runsLastRelease(process.id())) {
+            return;
+        }
+        Membership members = world.checks().currentMembership();
+        BooleanSupplier upgraded = world.roster().watchUpgrade(members.members());
+        CompletableFuture<Boolean> asked = process.allMembersUpgraded();
+        process.expectEnd("allMembersUpgraded", asked, null);
+        process.then(asked, (all, failure) -> {
+            if (Boolean.TRUE.equals(all) && stillHas(members, process)) {
+                world.stats().deed(Deed.RELEASE_CONFIRMED);
+                if (!upgraded.getAsBoolean()) {
+                    process.report("Releases", "confirms an upgrade, but a member has always had the last release");
+                }
+            }
+        });
+    }
+
+    /** The checkers see a removal that this turn has committed only after the turn. */
+    private boolean stillHas(Membership members, ObservedProcess process) {
+        return process.node().status().raft().commitIndex() <= world.checks().committed()
+                && members.equals(world.checks().currentMembership());
     }
 }

@@ -54,7 +54,6 @@ public final class SimHost {
     private final SimWorld world;
     private final DriftingClock clock;
     private final SimRandom chance;
-    private final SimRandom releases;
     /** The latest replica of each further group, including removed ones. */
     private final Map<GroupId, GroupOnHost> replicas = new LinkedHashMap<>();
 
@@ -66,9 +65,6 @@ public final class SimHost {
     /** True from a failure of the disk until the restart that it causes. */
     private boolean failed;
 
-    /** True if the latest run behaves as the {@link OlderRelease}; null before the first one. */
-    private @Nullable Boolean older;
-
     private long syncsAtLatestWrite;
 
     SimHost(SimNode node, NodeId id, SimWorld world, DriftingClock clock) {
@@ -77,7 +73,6 @@ public final class SimHost {
         this.world = world;
         this.clock = clock;
         this.chance = world.chance().fork("host " + id);
-        this.releases = world.chance().fork("releases of host " + id);
         this.passive = new PassiveGroups(world, this);
     }
 
@@ -139,7 +134,7 @@ public final class SimHost {
                 .transport(config -> {
                     Transport faulty = factory.hostTransport(network.apply(config.incarnation()));
                     transport[0] =
-                            new IdleDetector(id, world, drawRelease(new ObservedGroups(this, faulty)), this::leads);
+                            new IdleDetector(id, world, new ObservedGroups(this, faulty), this::leads);
                     return transport[0];
                 })
                 .environment(process)
@@ -155,16 +150,6 @@ public final class SimHost {
             user.started(this);
         }
         return process.log().open(GroupId.FIRST, folders().open(GroupId.FIRST));
-    }
-
-    /** In a quarter of the seeds, each start draws the release. */
-    private Transport drawRelease(Transport current) {
-        boolean next = world.chance().fork("mixed releases").chance(0.25) && releases.chance(0.5);
-        if (older != null && older != next) {
-            world.stats().host(next ? HostEvent.HOST_ROLLED_BACK : HostEvent.HOST_UPGRADED, 1);
-        }
-        older = next;
-        return next ? new OlderRelease(current) : current;
     }
 
     /** Fails while the host starts, because the user decides when a stored group runs. The host must start anyway. */

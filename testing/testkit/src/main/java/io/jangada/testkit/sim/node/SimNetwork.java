@@ -1,5 +1,8 @@
 package io.jangada.testkit.sim.node;
 
+import io.jangada.core.message.ReplicaMessage;
+import io.jangada.core.replication.Notices;
+import io.jangada.core.notice.Notice;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
@@ -14,15 +17,12 @@ import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.Fault;
 import io.jangada.testkit.sim.FaultPlan;
 import io.jangada.testkit.sim.SimRandom;
-import io.jangada.testkit.sim.world.AnnouncedVersion;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +142,7 @@ public final class SimNetwork {
     /** Reports to a node that a peer seems to be dead. */
     public void reportUnreachable(NodeId node, NodeId peer) {
         GroupReceivers groups = receivers.get(node);
-        if (groups != null && world.roster().versionOf(node) == AnnouncedVersion.CURRENT) {
+        if (groups != null) {
             world.stats().deed(receivers.containsKey(peer) ? Deed.WRONGLY_REPORTED_DEAD : Deed.REPORTED_DEAD);
             world.trace().on(node, peer.value(), () -> peer + " is unreachable");
             groups.forEach(receiver -> receiver.peerUnreachable(peer));
@@ -223,23 +223,10 @@ public final class SimNetwork {
         Attachment other = attachments.get(peer);
         if (groups != null && other != null && receivers.containsKey(peer) && acceptEachOther(node, peer)) {
             world.trace().on(node, peer.value(), () -> "connected to " + peer);
-            AnnouncedVersion own = world.roster().versionOf(node);
-            // A node with an old version does not know what later versions add to the greeting.
-            AnnouncedVersion common = own.min(world.roster().versionOf(peer));
-            if (common != own) {
-                world.stats().deed(Deed.OLDER_PEER);
-            }
-            Objects.requireNonNull(attachments.get(node)).greeted.add(peer);
-            groups.connected(peer, receiver -> common.greet(receiver, peer, other.incarnation));
+            groups.connected(peer, receiver -> receiver.peerConnected(peer, other.incarnation));
         } else if (groups != null && other != null && !other.accepts(Objects.requireNonNull(attachments.get(node)))) {
             groups.connected(peer, receiver -> receiver.peerDisowned(peer));
         }
-    }
-
-    /** Returns whether the running process of a node has received a greeting from this peer. */
-    boolean isGreeted(NodeId node, NodeId peer) {
-        Attachment attachment = attachments.get(node);
-        return attachment != null && attachment.greeted.contains(peer);
     }
 
     private long delay() {
@@ -258,7 +245,7 @@ public final class SimNetwork {
 
     private void send(GroupId group, Message message) {
         if (isChecked(group)) {
-            checks.sent(message, isGreeted(message.from(), message.to()));
+            checks.sent(message);
             slowLinks.check(message);
         }
         world.stats().message();
@@ -385,11 +372,13 @@ public final class SimNetwork {
                             () -> (isChecked(group) ? "" : "g" + group + " ") + message.from() + "> "
                                     + MessageText.of(ObservedGroups.contentOf(message)));
         }
-        AnnouncedVersion version = world.roster().versionOf(message.to());
         if (isChecked(group)) {
-            checks.received(message, version);
+            checks.received(message);
         }
-        receiver.receive(version.min(world.roster().versionOf(message.from())).carry(message));
+        boolean asksForRelease = Notices.typeIn(ReplicaMessage.unwrap(message)) == Notice.ReleaseQuery.class;
+        if (!asksForRelease || !world.roster().runsLastRelease(message.to())) {
+            receiver.receive(message);
+        }
         return true;
     }
 
@@ -398,7 +387,6 @@ public final class SimNetwork {
         private final long incarnation;
         private final Runnable afterSend;
         private final GroupReceivers groups = new GroupReceivers();
-        private final Set<NodeId> greeted = new HashSet<>();
         private Membership membership = Membership.NONE;
         private boolean open = true;
 

@@ -132,11 +132,6 @@ public final class SimNode {
         return process == null ? null : process.node().status();
     }
 
-    /** Returns whether the current process has received a greeting from this peer. */
-    boolean isGreetedBy(NodeId peer) {
-        return network.isGreeted(id, peer);
-    }
-
     /** Returns whether the node considers itself the leader. */
     public boolean leads() {
         return ledTerm() > 0;
@@ -186,13 +181,13 @@ public final class SimNode {
         return network.attach(id, hostIncarnation, pause::afterCall);
     }
 
-    /** Starts the process unless it is running, perhaps with a newer version. */
+    /** Starts the process unless it is running, perhaps with another release. */
     public void restart() {
         if (process == null) {
             world.stats().restart();
             if (world.roster().restarts(id)) {
-                world.stats().deed(Deed.UPGRADE);
-                world.trace().on(id, 22, () -> "UPGRADED to " + world.roster().versionOf(id));
+                world.stats().deed(world.roster().runsLastRelease(id) ? Deed.ROLLBACK : Deed.UPGRADE);
+                world.trace().on(id, 22, () -> world.roster().runsLastRelease(id) ? "ROLLED BACK" : "UPGRADED");
             }
             start();
         }

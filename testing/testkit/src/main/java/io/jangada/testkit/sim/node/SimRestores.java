@@ -8,7 +8,6 @@ import io.jangada.api.spi.Backup;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
@@ -26,8 +25,6 @@ import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.state.SimCommand;
 import io.jangada.testkit.sim.state.SimStateMachine;
-import io.jangada.testkit.sim.world.AnnouncedVersion;
-import io.jangada.testkit.sim.world.Roster;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -108,9 +105,6 @@ public final class SimRestores {
             save(process);
             return;
         }
-        if (mayMissOlderMember(process)) {
-            return;
-        }
         Saved backup = chance.pick(saved);
         Defect defect = chance.chance(0.6) ? Defect.NONE : chance.pick(List.of(Defect.values()));
         boolean intact = defect == Defect.NONE;
@@ -153,26 +147,6 @@ public final class SimRestores {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /**
-     * Returns whether the group can have a member of an older version of which this node does not know. The node then
-     * sends it entries that it cannot read, which is a documented limit.
-     */
-    private boolean mayMissOlderMember(ObservedProcess process) {
-        Roster roster = world.roster();
-        if (!roster.has(AnnouncedVersion.FIRST_RELEASE) && !roster.has(AnnouncedVersion.SECOND_RELEASE)) {
-            return false;
-        }
-        boolean knows = false;
-        for (PeerProgress peer : process.node().progress()) {
-            NodeId node = peer.node();
-            knows |= roster.versionOf(node) != AnnouncedVersion.CURRENT
-                    && peer.matchIndex() > 0
-                    && process.host().isGreetedBy(node)
-                    && process.node().status().raft().currentMembership().isMember(node);
-        }
-        return !knows || roster.versionOf(process.id()) != AnnouncedVersion.CURRENT;
     }
 
     private List<Integer> recordWrites(SimStateMachine state) {

@@ -66,11 +66,6 @@ final class StatusWatch {
         if (changed && !now.currentMembership().isNone() && world.roster().isWitness(id)) {
             countWitness(before, now);
         }
-        if (!world.roster().versionOf(id).reads(now.currentMembership())) {
-            // The current code has created this membership, for example as the only member. The network has checked
-            // that it did not come from another node.
-            world.roster().upgrade(id);
-        }
         return elected || changed;
     }
 

@@ -1,5 +1,8 @@
 package io.jangada.testkit.sim.world;
 
+import java.util.function.BooleanSupplier;
+import java.util.Collections;
+import java.util.ArrayList;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.SnapshotLimits;
@@ -11,7 +14,6 @@ import io.jangada.testkit.sim.Fault;
 import io.jangada.testkit.sim.FaultPlan;
 import io.jangada.testkit.sim.Harm;
 import io.jangada.testkit.sim.SimRandom;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +21,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** The nodes of a simulation and their settings: initial membership, witnesses, priorities, versions and options. */
+/** The nodes of a simulation and their settings: initial membership, witnesses, priorities, releases and options. */
 public final class Roster {
     private final FaultPlan plan;
     private final SimRandom chance;
     private final List<NodeId> ids;
     private final Set<NodeId> witnesses = new HashSet<>();
-    private final Map<NodeId, AnnouncedVersion> versions = new HashMap<>();
+    /** The nodes that run the last release instead of this one, after each upgrade or rollback. */
+    private final List<Set<NodeId>> onLastRelease = new ArrayList<>();
+
     private final Membership initial;
     private final int promotionRounds;
 
@@ -42,12 +46,9 @@ public final class Roster {
         Map<NodeId, MemberInfo> infos = new TreeMap<>();
         first.forEach(node -> infos.put(node, describe(node, "")));
         this.initial = Membership.ofVoters(infos);
-        if (plan.has(Activity.MIXED_VERSIONS)) {
-            List<AnnouncedVersion> able = List.of(AnnouncedVersion.values()).stream()
-                    .filter(version -> version.reads(initial))
-                    .toList();
-            first.forEach(node -> versions.put(node, chance.pick(able)));
-        }
+        onLastRelease.add(Set.copyOf(ids.stream()
+                .filter(node -> plan.has(Activity.MIXED_VERSIONS) && chance.chance(0.3))
+                .toList()));
         this.promotionRounds = chance.pick(List.of(1, 3, Options.DEFAULT.promotionRounds()));
     }
 
@@ -122,31 +123,26 @@ public final class Roster {
                 plan.operations().durableFirst());
     }
 
-    public AnnouncedVersion versionOf(NodeId node) {
-        return versions.getOrDefault(node, AnnouncedVersion.CURRENT);
+    /** Returns whether a node has the number of the last release. It runs the current code anyway. */
+    public boolean runsLastRelease(NodeId node) {
+        return onLastRelease.get(onLastRelease.size() - 1).contains(node);
     }
 
-    /** Sets the version of a node that has not started yet. */
-    public void setVersion(NodeId node, AnnouncedVersion version) {
-        versions.put(node, version);
-    }
-
-    /** Returns whether a node has this version. */
-    public boolean has(AnnouncedVersion version) {
-        return versions.containsValue(version);
-    }
-
-    /** Upgrades some of the nodes that restart. Returns whether it has upgraded this one. */
+    /** Upgrades or rolls back some of the nodes that restart. Returns whether it has changed this one. */
     public boolean restarts(NodeId node) {
-        AnnouncedVersion before = versionOf(node);
-        if (before != AnnouncedVersion.CURRENT && chance.chance(0.3)) {
-            versions.put(node, chance.chance(0.3) ? AnnouncedVersion.SECOND_RELEASE : AnnouncedVersion.CURRENT);
+        if (!plan.has(Activity.MIXED_VERSIONS) || !chance.chance(runsLastRelease(node) ? 0.6 : 0.3)) {
+            return false;
         }
-        return versionOf(node) != before;
+        Set<NodeId> next = new HashSet<>(onLastRelease.get(onLastRelease.size() - 1));
+        if (!next.remove(node)) {
+            next.add(node);
+        }
+        return onLastRelease.add(next);
     }
 
-    /** Gives this node the current version. Its peers learn that with their next connection. */
-    public void upgrade(NodeId node) {
-        versions.remove(node);
+    /** Returns a later test whether these nodes have all had this release at one moment since this call. */
+    public BooleanSupplier watchUpgrade(List<NodeId> nodes) {
+        int from = onLastRelease.size() - 1;
+        return () -> onLastRelease.stream().skip(from).anyMatch(last -> Collections.disjoint(last, nodes));
     }
 }
