@@ -7,10 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulations in which some nodes announce released versions. */
+/** Simulations in which some nodes have the number of the last release. */
 @Tag("slow")
 class MixedVersionsTest {
-    /** The check "Compatibility" fails a run if a node receives a message that its version cannot read. */
+    /** The check "Compatibility" fails a run if the transport gets another message than a base message. */
     @Test
     void extensionMessagesReachTheirReceiversAndAreNamedInTheTrace() {
         List<String> missing =

@@ -149,7 +149,7 @@ class SimulationTest {
             // These need membership changes and a further condition.
             case WITNESS_PROMOTED, LATE_REMOVAL -> 200;
             case STOPPED_BY_FULL_DISK -> 200;
-            case TRANSFER_FAILED, WITNESS_ELECTED, NEVER_LEADS_ELECTED, UPGRADE -> 20;
+            case TRANSFER_FAILED, WITNESS_ELECTED, NEVER_LEADS_ELECTED, UPGRADE, ROLLBACK, RELEASE_CONFIRMED -> 20;
             default -> 3;
         };
     }
