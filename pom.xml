@@ -43,6 +43,7 @@
     <module>server/embedded</module>
     <module>server/cli</module>
     <module>deploy</module>
+    <module>testing/labs</module>
     <module>testing/verify</module>
     <module>bench/benchmarks</module>
   </modules>

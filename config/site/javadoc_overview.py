@@ -44,7 +44,7 @@ def main(modules):
         usual = [f"{package}.{name}" for name in types[package] if name not in names_in(exceptions)]
         print(f"<dt>{links([package])}</dt><dd>{links(usual)}</dd>")
     print(f"<dt>Settings and values from other packages</dt><dd>{links(qualified(names_in(table)))}</dd></dl>")
-    print("<h2>Low-level packages</h2><p>You need these only for custom parts, simulations and the labs.</p>")
+    print("<h2>Low-level packages</h2><p>You need these only for custom parts and simulations.</p>")
     print(f"<p>{links(sorted(types.keys() - set(names_in(normal))))}</p></body>")
 
 

@@ -12,7 +12,7 @@
 
   <artifactId>jangada-cli</artifactId>
   <name>Jangada command line</name>
-  <description>The command line: client, backups, repair, local clusters, benchmarks and the MIT Raft labs.</description>
+  <description>The command line: client, backups, repair, local clusters and benchmarks.</description>
 
   <properties>
     <!-- A program without an API. -->
@@ -34,10 +34,6 @@
     <dependency>
       <groupId>io.jangada</groupId>
       <artifactId>jangada-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.jangada</groupId>
-      <artifactId>jangada-testkit</artifactId>
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>

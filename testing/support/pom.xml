@@ -12,7 +12,7 @@
 
   <artifactId>jangada-test-support</artifactId>
   <name>Jangada test support</name>
-  <description>Free ports, certificates, seed counts and a time limit for all tests. Not published.</description>
+  <description>Free ports, certificates, seed counts, planted bugs and a time limit for all tests. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

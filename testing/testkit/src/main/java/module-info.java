@@ -1,4 +1,4 @@
-/** Test tools for Raft: simulated disks, networks and clocks, checkers of safety rules, and the MIT Raft labs. */
+/** Test tools for Raft: simulated disks, networks and clocks, and checkers of safety rules. */
 module io.jangada.testkit {
     requires io.jangada;
     requires transitive io.jangada.api;
@@ -15,11 +15,6 @@ module io.jangada.testkit {
     exports io.jangada.testkit.conformance;
     exports io.jangada.testkit.disk;
     exports io.jangada.testkit.history;
-    exports io.jangada.testkit.lab;
-    exports io.jangada.testkit.lab.course;
-    exports io.jangada.testkit.lab.kv;
-    exports io.jangada.testkit.lab.raft;
-    exports io.jangada.testkit.lab.trace;
     exports io.jangada.testkit.machine;
     exports io.jangada.testkit.net;
     exports io.jangada.testkit.sim;

@@ -6,7 +6,6 @@ import io.jangada.cli.client.ErrorAdvice;
 import io.jangada.cli.dev.DevCommand;
 import io.jangada.cli.group.GroupCommand;
 import io.jangada.cli.group.HostCommand;
-import io.jangada.cli.lab.LabCommand;
 import io.jangada.cli.offline.RecoverCommand;
 import io.jangada.cli.output.StandardOutput;
 import io.jangada.server.command.CommandRunner;
@@ -35,9 +34,12 @@ public final class Main {
 
     public static void main(String[] args) {
         if (args.length > 0 && args[0].equals(SERVER)) {
-            // The start script runs this class directly, because the class path of a server has no testkit.
             ServerMain.main(Arrays.copyOfRange(args, 1, args.length));
             return;
+        }
+        if (args.length > 0 && args[0].equals("lab")) {
+            System.err.println("jangada: This installation has no labs. Run './jangada lab' in the source tree.");
+            System.exit(ExitCode.USAGE);
         }
         if (args.length > 0 && args[0].equals(PodCommand.NAME)) {
             ServerMain.prepare();
@@ -61,11 +63,7 @@ public final class Main {
         return line.setExpandAtFiles(args.length == 0 || !KEY_COMMANDS.contains(args[0]));
     }
 
-    static CommandLine commandLine(String... args) {
-        return commandLine(new LabCommand(), args);
-    }
-
-    private static Map<String, Supplier<Object>> commands(LabCommand labs) {
+    private static Map<String, Supplier<Object>> commands() {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("dev", DevCommand::new);
         commands.put(SERVER, ServerCommand::commandLine);
@@ -98,14 +96,13 @@ public final class Main {
         commands.put("bench", () -> new CommandLine(new BenchCommand())
                 .addSubcommand("put", new BenchPutCommand())
                 .addSubcommand("watch", new BenchWatchCommand()));
-        commands.put("lab", () -> labs);
         commands.put(COMPLETION, CompletionCommand::new);
         return commands;
     }
 
     /** Returns the parser for these arguments. It omits the other commands, which would take most of the start. */
-    static CommandLine commandLine(LabCommand labs, String... args) {
-        Map<String, Supplier<Object>> commands = commands(labs);
+    static CommandLine commandLine(String... args) {
+        Map<String, Supplier<Object>> commands = commands();
         if (args.length > 0 && commands.containsKey(args[0]) && !args[0].equals(COMPLETION)) {
             commands.keySet().retainAll(Set.of(args[0]));
         }

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             "Commands of the start script:",
             "  etcd           Runs a server with the flags of etcd, as bin/etcd does.",
             "  class-archive  Creates the archive from which servers start faster.",
+            "  lab            Runs the MIT Raft labs. Only the source tree has them.",
             "%n'jangada COMMAND --help' explains a command. docs/server/command-line.md is the reference."
         },
         exitCodeList = {

@@ -98,8 +98,7 @@ class CommandLineTest {
                 "log repair",
                 "bench",
                 "bench put",
-                "bench watch",
-                "lab"
+                "bench watch"
             })
     void everyCommandHasAHelpText(String command) {
         String[] words = (command + " --help").strip().split(" ", -1);

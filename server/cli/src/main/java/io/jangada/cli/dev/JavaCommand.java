@@ -56,8 +56,8 @@ final class JavaCommand {
     }
 
     /**
-     * Returns the jar of the server, which the start script sets. It names its libraries itself, and the testkit is
-     * none of them. Without the start script, as in an IDE, servers use the class path of this process.
+     * Returns the jar of the server, which the start script sets. It names its libraries itself. Without the start
+     * script, as in an IDE, servers use the class path of this process.
      */
     private static String classPath() {
         return System.getProperty("jangada.server.jar", System.getProperty("java.class.path"));

@@ -3,7 +3,7 @@ package io.jangada.testkit.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.scenario.ScenarioFile;
-import io.jangada.testkit.lab.defects.DefectiveCopy;
+import io.jangada.defects.DefectiveCopy;
 import io.jangada.testkit.sim.KnownBug;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import io.jangada.OperatorSimulationTest;
 import io.jangada.testkit.careless.CarelessSimulationTest;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.explore.Worlds;
-import io.jangada.testkit.lab.defects.DefectiveCopy;
+import io.jangada.defects.DefectiveCopy;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.testkit.lab.defects.DefectiveCopy;
+import io.jangada.defects.DefectiveCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class FileRulesTest {
     private static final Map<Path, String> SOURCES = SourceTree.files(".java").stream()
             .filter(file ->
-                    SourceTree.root().relativize(file).toString().matches("(?!examples|bench.others).*src.main.*"))
+                    SourceTree.root().relativize(file).toString().matches("(?!examples|bench.others|testing.support).*src.main.*"))
             .collect(Collectors.toMap(file -> file, SourceTree::read));
 
     /**

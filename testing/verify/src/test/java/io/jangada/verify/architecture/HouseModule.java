@@ -33,7 +33,8 @@ enum HouseModule {
     ETCD("io.jangada.etcd"),
     SERVER("io.jangada.server"),
     EMBEDDED("io.jangada.embedded"),
-    CLI("io.jangada.cli");
+    CLI("io.jangada.cli"),
+    LABS("io.jangada.labs");
 
     private final String rootPackage;
 
@@ -82,8 +83,8 @@ enum HouseModule {
                 EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, KV, BACKUP, ETCD);
             case EMBEDDED -> EnumSet.of(SERVER);
             case CLI ->
-                EnumSet.of(
-                        CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, KV, BACKUP, ETCD, SERVER, TESTKIT, ADMIN);
+                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, KV, BACKUP, ETCD, SERVER, ADMIN);
+            case LABS -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, TESTKIT, SERVER, CLI);
         };
     }
 

@@ -103,19 +103,6 @@ final class HouseRules {
             .should(new UseOnlyAllowedModules())
             .because("only the bundle, the server and tests connect the modules");
 
-    /** Other commands would start more slowly if they loaded the testkit. */
-    static final ArchRule ONLY_THE_LABS_USE_THE_TESTKIT = noClasses()
-            .that()
-            .resideInAPackage("io.jangada..")
-            .and()
-            .resideOutsideOfPackage("io.jangada.testkit..")
-            .and()
-            .resideOutsideOfPackage("io.jangada.cli.lab..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.jangada.testkit..")
-            .because("only jangada lab runs simulations");
-
     static final ArchRule CORE_PACKAGE_ORDER = classes()
             .that()
             .resideInAPackage("io.jangada.core..")
@@ -183,7 +170,8 @@ final class HouseRules {
             .that()
             .resideInAPackage("io.jangada..")
             .and()
-            .resideOutsideOfPackages("io.jangada.cli..", "io.jangada.server.command..", "io.jangada.examples..")
+            .resideOutsideOfPackages(
+                    "io.jangada.cli..", "io.jangada.server.command..", "io.jangada.labs.command..", "io.jangada.examples..")
             .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS)
             .because("only the command line and the examples write to the terminal; everything else logs or throws");
 

@@ -28,7 +28,6 @@ final class HouseRulesTest {
         return Stream.of(
                 Named.of("the core uses only basic Java packages", HouseRules.CORE_USES_ALMOST_NOTHING),
                 Named.of("module dependencies", HouseRules.MODULE_ARROWS),
-                Named.of("only the labs use the testkit", HouseRules.ONLY_THE_LABS_USE_THE_TESTKIT),
                 Named.of("package order of the core", HouseRules.CORE_PACKAGE_ORDER),
                 Named.of("package order of the storage module", HouseRules.STORAGE_PACKAGE_ORDER),
                 Named.of("package order of the node", HouseRules.NODE_PACKAGE_ORDER),

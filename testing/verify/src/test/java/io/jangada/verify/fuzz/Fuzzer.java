@@ -42,7 +42,7 @@ final class Fuzzer {
 
     /** Jazzer reads all classes on its class path at the start, so large libraries that no target uses stay off it. */
     private static final Pattern TEST_LIBRARIES = Pattern.compile(
-            "archunit|assertj|byte-buddy|etcd-java|grpc-netty-shaded|jackson|jangada-testkit|jetcd|junit|vertx");
+            "archunit|assertj|byte-buddy|etcd-java|grpc-netty-shaded|jackson|jangada-(labs|testkit)|jetcd|junit|vertx");
 
     /** Jazzer also reads all modules of the JDK, unless they are limited. */
     private static final String MODULES = Stream.of(

@@ -10,20 +10,21 @@ import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the jars that {@code ./jangada} runs. */
 final class PackagedServerTest {
 
-    @Test
-    void allLibrariesExistWithoutTheTestkit() throws IOException {
-        Path jar = jarOf("server");
+    /** The tar files, the Debian package and the image have exactly these libraries. */
+    @ParameterizedTest
+    @ValueSource(strings = {"server", "cli"})
+    void allLibrariesExistWithoutTheTestkitAndTheLabs(String module) throws IOException {
+        Path jar = jarOf(module);
         assertThat(libraries(jar))
                 .hasSizeGreaterThan(10)
                 .allMatch(library -> Files.isRegularFile(jar.resolveSibling(library)))
-                .noneMatch(library -> library.contains("testkit"));
+                .noneMatch(library -> library.contains("testkit") || library.contains("jangada-labs"));
     }
 
     /** Netty's BOM gives native code the scope {@code runtime}, even if only a dependency of tests needs it. */

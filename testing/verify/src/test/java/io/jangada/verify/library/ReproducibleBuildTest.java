@@ -46,7 +46,8 @@ final class ReproducibleBuildTest {
                         "-B",
                         "-Prelease",
                         "-pl",
-                        ":jangada-cli,:jangada-embedded,:jangada-remote,:jangada-rocksdb,:jangada-spring-boot-starter",
+                        ":jangada-cli,:jangada-embedded,:jangada-remote,:jangada-rocksdb,"
+                                + ":jangada-spring-boot-starter,:jangada-testkit",
                         "-am",
                         "verify",
                         "-Dgpg.skip",

@@ -54,7 +54,7 @@ final class StartScriptTest {
         Files.createSymbolicLink(folder.resolve("deploy"), SourceTree.root().resolve("deploy"));
         program("jdk/bin/java", "echo 'version \"17\"'");
         Path maven = program("mvn", "echo \"$@\" | grep -o ':jangada[a-z-]*' >>built");
-        for (String module : List.of("server/server", "server/cli", "bench/benchmarks", "bench/others")) {
+        for (String module : "server/server server/cli bench/benchmarks bench/others testing/testkit testing/labs".split(" ")) {
             program(module + "/target/jangada-1.jar", "");
         }
         String[] variables = {"JAVA_HOME=" + folder.resolve("jdk"), "JANGADA_MVN=" + maven};
@@ -69,11 +69,14 @@ final class StartScriptTest {
         change("bench/benchmarks/src/main/A.java");
         succeeds(get, variables);
         succeeds(List.of(script.toString(), "bench", "--compare", "jraft"), variables);
+        change("testing/testkit/src/main/A.java");
+        succeeds(get, variables);
+        succeeds(List.of(script.toString(), "lab"), variables);
         change("library/core/src/main/A.java");
         succeeds(get, variables);
         assertThat(folder.resolve("built"))
                 .content()
-                .isEqualTo(":jangada-bench\n:jangada-bench-others\n:jangada-cli\n");
+                .isEqualTo(":jangada-bench\n:jangada-bench-others\n:jangada-labs\n:jangada-cli\n");
     }
 
     private void change(String source) throws IOException {

@@ -34,12 +34,11 @@ public final class StartScript {
         assertThat(target.resolve("lib"))
                 .as("packaged command line; run mvn verify, not mvn test")
                 .isDirectory();
-        Path stamp = target.resolve("jangada-built");
         try {
-            if (!Files.exists(stamp)) {
-                Files.createFile(stamp);
+            for (Path folder : List.of(target, SourceTree.root().resolve("testing/labs/target"))) {
+                Path stamp = Files.write(folder.resolve("jangada-built"), new byte[0]);
+                Files.setLastModifiedTime(stamp, FileTime.from(Instant.now()));
             }
-            Files.setLastModifiedTime(stamp, FileTime.from(Instant.now()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

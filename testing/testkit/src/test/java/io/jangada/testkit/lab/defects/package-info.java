@@ -1,7 +1,0 @@
-/**
- * Tests of the labs: known mistakes of students are added to copies of our code, and the scenarios must detect them.
- */
-@NullMarked
-package io.jangada.testkit.lab.defects;
-
-import org.jspecify.annotations.NullMarked;
