@@ -1,6 +1,4 @@
-/**
- * The Raft interface of the MIT labs, with their network and clock, implemented by the production node.
- */
+/** The Raft interface of the MIT labs, with their network and clock, implemented by the production node. */
 @NullMarked
 package io.jangada.labs;
 

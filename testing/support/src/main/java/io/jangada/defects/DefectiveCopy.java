@@ -130,7 +130,9 @@ public final class DefectiveCopy extends ClassLoader {
     private Class<?> define(String name) throws ClassNotFoundException {
         String path = name.replace('.', '/') + ".class";
         Path edited = classes.resolve(path);
-        try (InputStream in = Files.exists(edited) ? Files.newInputStream(edited) : getParent().getResourceAsStream(path)) {
+        try (InputStream in = Files.exists(edited)
+                ? Files.newInputStream(edited)
+                : getParent().getResourceAsStream(path)) {
             if (in == null) {
                 throw new ClassNotFoundException(name);
             }

@@ -1,14 +1,14 @@
 package io.jangada.labs.command;
 
-import io.jangada.server.command.CommandRunner;
-import io.jangada.server.command.LibraryDefaults;
-import io.jangada.server.command.ExitCode;
-import io.jangada.server.command.VersionText;
-import io.jangada.server.config.ConfigException;
 import io.jangada.labs.LabMode;
 import io.jangada.labs.LabRun;
 import io.jangada.labs.Scenario;
 import io.jangada.labs.course.Labs;
+import io.jangada.server.command.CommandRunner;
+import io.jangada.server.command.ExitCode;
+import io.jangada.server.command.LibraryDefaults;
+import io.jangada.server.command.VersionText;
+import io.jangada.server.config.ConfigException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -96,7 +96,8 @@ public final class LabCommand implements Callable<Integer> {
     }
 
     static CommandLine commandLine(Labs labs) {
-        CommandLine root = new CommandLine(CommandLine.Model.CommandSpec.create().name("jangada"));
+        CommandLine root =
+                new CommandLine(CommandLine.Model.CommandSpec.create().name("jangada"));
         return CommandRunner.configure(root.addSubcommand(new LabCommand(labs)));
     }
 

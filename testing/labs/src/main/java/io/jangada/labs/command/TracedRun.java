@@ -1,11 +1,11 @@
 package io.jangada.labs.command;
 
-import io.jangada.server.config.ConfigException;
 import io.jangada.labs.LabRun;
 import io.jangada.labs.Scenario;
 import io.jangada.labs.trace.TracePage;
 import io.jangada.labs.trace.TraceRecorder;
 import io.jangada.labs.trace.TraceRun;
+import io.jangada.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

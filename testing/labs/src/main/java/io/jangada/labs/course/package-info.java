@@ -1,6 +1,4 @@
-/**
- * The scenarios of the course by part and name, and the figures that the course has published for them.
- */
+/** The scenarios of the course by part and name, and the figures that the course has published for them. */
 @NullMarked
 package io.jangada.labs.course;
 

@@ -1,5 +1,10 @@
 package io.jangada.labs.kv;
 
+import io.jangada.labs.ClientEnd;
+import io.jangada.labs.LabCluster;
+import io.jangada.labs.LabFailure;
+import io.jangada.labs.LabTime;
+import io.jangada.labs.Rpc;
 import io.jangada.session.SessionCommand;
 import io.jangada.testkit.history.HistoryRecorder;
 import io.jangada.testkit.history.RegisterModel;
@@ -7,11 +12,6 @@ import io.jangada.testkit.history.RegisterModel.Append;
 import io.jangada.testkit.history.RegisterModel.Get;
 import io.jangada.testkit.history.RegisterModel.Op;
 import io.jangada.testkit.history.RegisterModel.Put;
-import io.jangada.labs.ClientEnd;
-import io.jangada.labs.LabCluster;
-import io.jangada.labs.LabFailure;
-import io.jangada.labs.LabTime;
-import io.jangada.labs.Rpc;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,12 @@
 package io.jangada.labs.kv;
 
 import io.jangada.api.StateMachine;
+import io.jangada.labs.LabCluster;
+import io.jangada.labs.LabFailure;
+import io.jangada.labs.LabRaft;
+import io.jangada.labs.LabState;
+import io.jangada.labs.LabTime;
+import io.jangada.labs.Scenario.Outcome;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
@@ -9,12 +15,6 @@ import io.jangada.testkit.history.HistoryRecorder;
 import io.jangada.testkit.history.LinearizabilityChecker;
 import io.jangada.testkit.history.RegisterModel;
 import io.jangada.testkit.history.RegisterModel.Op;
-import io.jangada.labs.LabCluster;
-import io.jangada.labs.LabFailure;
-import io.jangada.labs.LabRaft;
-import io.jangada.labs.LabState;
-import io.jangada.labs.LabTime;
-import io.jangada.labs.Scenario.Outcome;
 import io.jangada.testkit.sim.SimRandom;
 import java.util.Collection;
 import java.util.List;

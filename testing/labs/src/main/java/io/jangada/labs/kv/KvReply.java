@@ -1,7 +1,7 @@
 package io.jangada.labs.kv;
 
-import io.jangada.session.SessionReply;
 import io.jangada.labs.Rpc;
+import io.jangada.session.SessionReply;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

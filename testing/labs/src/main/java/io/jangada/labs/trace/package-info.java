@@ -1,6 +1,4 @@
-/**
- * The events of a lab run, and a page that draws them as a diagram.
- */
+/** The events of a lab run, and a page that draws them as a diagram. */
 @NullMarked
 package io.jangada.labs.trace;
 

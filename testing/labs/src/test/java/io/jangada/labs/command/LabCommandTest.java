@@ -2,13 +2,13 @@ package io.jangada.labs.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.command.ExitCode;
 import io.jangada.labs.LabCluster;
 import io.jangada.labs.LabFailure;
 import io.jangada.labs.LabPart;
 import io.jangada.labs.Scenario;
 import io.jangada.labs.Scenario.Outcome;
 import io.jangada.labs.course.Labs;
+import io.jangada.server.command.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,8 +2,8 @@ package io.jangada.labs.defects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.defects.Edit;
 import io.jangada.defects.DefectiveCopy;
+import io.jangada.defects.Edit;
 import io.jangada.labs.LabMode;
 import java.util.List;
 import java.util.stream.Stream;

@@ -3,8 +3,8 @@ package io.jangada.labs.defects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.defects.Edit;
 import io.jangada.defects.DefectiveCopy;
+import io.jangada.defects.Edit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.jangada.labs.defects;
 
 import io.jangada.defects.DefectiveCopy;
-import java.lang.reflect.Method;
 import io.jangada.labs.LabMode;
 import io.jangada.labs.LabRun;
 import io.jangada.labs.Scenario;
 import io.jangada.labs.kv.KvScenarios;
 import io.jangada.labs.raft.RaftScenarios;
 import io.jangada.labs.trace.LabTrace;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -3,14 +3,14 @@ package io.jangada.labs.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.StateMachine;
-import io.jangada.session.SessionCommand;
-import io.jangada.session.SessionFormatException;
-import io.jangada.session.SessionReply;
 import io.jangada.labs.LabMode;
 import io.jangada.labs.LabPart;
 import io.jangada.labs.LabRun;
 import io.jangada.labs.Scenario;
 import io.jangada.labs.trace.LabTrace;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionFormatException;
+import io.jangada.session.SessionReply;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -2,12 +2,12 @@ package io.jangada.labs.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.seeds.Seeds;
 import io.jangada.labs.LabMode;
 import io.jangada.labs.LabPart;
 import io.jangada.labs.LabRun;
 import io.jangada.labs.Scenario;
 import io.jangada.labs.trace.LabTrace;
+import io.jangada.seeds.Seeds;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,11 +3,11 @@ package io.jangada.labs.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.labs.LabFailure;
 import io.jangada.testkit.history.RegisterModel.Append;
 import io.jangada.testkit.history.RegisterModel.Get;
 import io.jangada.testkit.history.RegisterModel.Op;
 import io.jangada.testkit.history.RegisterModel.Put;
-import io.jangada.labs.LabFailure;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,13 +2,13 @@ package io.jangada.labs.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.seeds.Seeds;
 import io.jangada.labs.LabMode;
 import io.jangada.labs.LabPart;
 import io.jangada.labs.LabRun;
 import io.jangada.labs.Scenario;
 import io.jangada.labs.trace.LabTrace;
 import io.jangada.labs.trace.TraceEvent;
+import io.jangada.seeds.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,10 +1,10 @@
 package io.jangada.testkit.sim;
 
 import io.jangada.OperatorSimulationTest;
+import io.jangada.defects.DefectiveCopy;
 import io.jangada.testkit.careless.CarelessSimulationTest;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.explore.Worlds;
-import io.jangada.defects.DefectiveCopy;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;

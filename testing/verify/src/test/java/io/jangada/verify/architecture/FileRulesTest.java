@@ -18,8 +18,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class FileRulesTest {
     private static final Map<Path, String> SOURCES = SourceTree.files(".java").stream()
-            .filter(file ->
-                    SourceTree.root().relativize(file).toString().matches("(?!examples|bench.others|testing.support).*src.main.*"))
+            .filter(file -> SourceTree.root()
+                    .relativize(file)
+                    .toString()
+                    .matches("(?!examples|bench.others|testing.support).*src.main.*"))
             .collect(Collectors.toMap(file -> file, SourceTree::read));
 
     /**

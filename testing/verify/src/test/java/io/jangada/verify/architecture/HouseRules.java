@@ -171,7 +171,10 @@ final class HouseRules {
             .resideInAPackage("io.jangada..")
             .and()
             .resideOutsideOfPackages(
-                    "io.jangada.cli..", "io.jangada.server.command..", "io.jangada.labs.command..", "io.jangada.examples..")
+                    "io.jangada.cli..",
+                    "io.jangada.server.command..",
+                    "io.jangada.labs.command..",
+                    "io.jangada.examples..")
             .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS)
             .because("only the command line and the examples write to the terminal; everything else logs or throws");
 

@@ -54,7 +54,8 @@ final class StartScriptTest {
         Files.createSymbolicLink(folder.resolve("deploy"), SourceTree.root().resolve("deploy"));
         program("jdk/bin/java", "echo 'version \"17\"'");
         Path maven = program("mvn", "echo \"$@\" | grep -o ':jangada[a-z-]*' >>built");
-        for (String module : "server/server server/cli bench/benchmarks bench/others testing/testkit testing/labs".split(" ")) {
+        for (String module :
+                "server/server server/cli bench/benchmarks bench/others testing/testkit testing/labs".split(" ")) {
             program(module + "/target/jangada-1.jar", "");
         }
         String[] variables = {"JAVA_HOME=" + folder.resolve("jdk"), "JANGADA_MVN=" + maven};
