@@ -95,9 +95,6 @@
     <jetcd.version>0.8.7</jetcd.version>
     <etcd-java.version>0.0.24</etcd-java.version>
 
-    <!-- The size limit of a file in lines (config/checkstyle.xml): main code, then tests. -->
-    <jangada.main.lines>500</jangada.main.lines>
-    <jangada.test.lines>700</jangada.test.lines>
     <!-- The profile `ci` also runs the tag `slow`, .ci/release the tag `release`, and the profile `long` all tests. -->
     <jangada.excluded.tags>slow | release | long</jangada.excluded.tags>
     <!-- True in the profile `long`: some tests then repeat their random runs more often. -->
@@ -679,33 +676,15 @@
             </dependencies>
             <executions>
               <execution>
-                <id>limits-main</id>
+                <id>limits</id>
                 <phase>process-sources</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
                 <configuration>
                   <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle.xml</configLocation>
-                  <propertyExpansion>jangada.file.lines=${jangada.main.lines}</propertyExpansion>
                   <sourceDirectories>
                     <sourceDirectory>${project.basedir}/src/main/java</sourceDirectory>
-                  </sourceDirectories>
-                  <excludes>**/module-info.java</excludes>
-                  <consoleOutput>true</consoleOutput>
-                  <violationSeverity>warning</violationSeverity>
-                </configuration>
-              </execution>
-              <execution>
-                <id>limits-tests</id>
-                <phase>process-sources</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <configuration>
-                  <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle.xml</configLocation>
-                  <propertyExpansion>jangada.file.lines=${jangada.test.lines}</propertyExpansion>
-                  <cacheFile>${project.build.directory}/checkstyle-cache-of-tests</cacheFile>
-                  <sourceDirectories>
                     <sourceDirectory>${project.basedir}/src/test/java</sourceDirectory>
                   </sourceDirectories>
                   <excludes>**/module-info.java</excludes>

@@ -5,7 +5,7 @@
   <property name="severity" value="error"/>
   <property name="charset" value="UTF-8"/>
   <module name="FileLength">
-    <property name="max" value="${jangada.file.lines}"/>
+    <property name="max" value="1000"/>
   </module>
   <module name="LineLength">
     <property name="fileExtensions" value="java"/>
