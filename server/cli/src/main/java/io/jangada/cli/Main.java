@@ -6,7 +6,6 @@ import io.jangada.cli.client.ErrorAdvice;
 import io.jangada.cli.dev.DevCommand;
 import io.jangada.cli.group.GroupCommand;
 import io.jangada.cli.group.HostCommand;
-import io.jangada.cli.offline.RecoverCommand;
 import io.jangada.cli.output.StandardOutput;
 import io.jangada.server.command.CommandRunner;
 import io.jangada.server.command.ExitCode;

@@ -2,7 +2,6 @@ package io.jangada.cli;
 
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.cli.backup.ArchiveRestore;
-import io.jangada.cli.offline.BumpOptions;
 import io.jangada.cli.pod.FirstBackup;
 import io.jangada.cli.pod.PodFolder;
 import io.jangada.cli.pod.PodName;

@@ -1,8 +1,5 @@
 package io.jangada.cli;
 
-import io.jangada.cli.offline.SnapshotConvertCommand;
-import io.jangada.cli.offline.SnapshotRestoreCommand;
-import io.jangada.cli.offline.SnapshotStatusCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

@@ -1,7 +1,6 @@
 package io.jangada.cli;
 
 import io.jangada.cli.client.ClusterClient;
-import io.jangada.cli.output.PasswordInput;
 import io.jangada.etcd.auth.UserAddOptions;
 import io.jangada.etcd.rpc.AuthUserAddRequest;
 import io.jangada.etcd.rpc.AuthUserChangePasswordRequest;

@@ -1,4 +1,4 @@
-package io.jangada.cli.offline;
+package io.jangada.cli;
 
 import io.jangada.cli.output.TextTable;
 import io.jangada.core.model.LogPosition;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
             "2:the command line is wrong",
             "5:the folder is in use, damaged, or not the data folder of a server"
         })
-public final class RecoverCommand implements Callable<Integer> {
+final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--data-dir",
             paramLabel = "FOLDER",

@@ -1,4 +1,4 @@
-package io.jangada.cli.offline;
+package io.jangada.cli;
 
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.cli.client.ClientException;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "1:the file is damaged, not a backup, or from a newer version",
             "2:the command line is wrong"
         })
-public final class SnapshotStatusCommand implements Callable<Integer> {
+final class SnapshotStatusCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             description = "A backup of Jangada or etcd, member/snap/db of a stopped etcd, or - for standard input.")

@@ -1,5 +1,6 @@
-package io.jangada.cli.output;
+package io.jangada.cli;
 
+import io.jangada.cli.output.StandardOutput;
 import io.jangada.server.config.ConfigException;
 import java.io.BufferedReader;
 import java.io.Console;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Reads a new password from the terminal or from standard input. */
-public final class PasswordInput {
+final class PasswordInput {
     @Option(
             names = "--interactive",
             arity = "0..1",
@@ -20,7 +21,7 @@ public final class PasswordInput {
             description = "With false, read the password from the first line of standard input instead of asking.")
     private boolean interactive = true;
 
-    public String read(String user) throws IOException {
+    String read(String user) throws IOException {
         if (!interactive) {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
             return requireNotEmpty(Objects.requireNonNullElse(line, ""));
@@ -40,7 +41,7 @@ public final class PasswordInput {
         return typed == null ? "" : new String(typed);
     }
 
-    public static String requireNotEmpty(String password) {
+    static String requireNotEmpty(String password) {
         if (password.isEmpty()) {
             throw new ConfigException("The password is empty. Give one, or add the user with --no-password.");
         }

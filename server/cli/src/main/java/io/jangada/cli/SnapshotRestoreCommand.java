@@ -1,4 +1,4 @@
-package io.jangada.cli.offline;
+package io.jangada.cli;
 
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.cli.backup.ArchiveRestore;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "2:the command line, configuration file or environment is wrong",
             "5:nothing was restored: the folder is not empty, or the backup is damaged or from a newer version"
         })
-public final class SnapshotRestoreCommand implements Callable<Integer> {
+final class SnapshotRestoreCommand implements Callable<Integer> {
     /** The command accepts all flags of the server, so that users can copy its command line, but uses only these. */
     private static final Set<Setting> USED = EnumSet.of(
             Setting.NAME,
@@ -77,7 +77,7 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
     @CommandLine.Spec
     private CommandSpec spec = CommandSpec.create();
 
-    public static CommandLine commandLine() {
+    static CommandLine commandLine() {
         return SettingFlags.addTo(new CommandLine(new SnapshotRestoreCommand()), USED);
     }
 

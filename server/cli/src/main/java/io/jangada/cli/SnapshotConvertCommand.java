@@ -1,4 +1,4 @@
-package io.jangada.cli.offline;
+package io.jangada.cli;
 
 import io.jangada.cli.client.ClientException;
 import io.jangada.cli.output.BackupTarget;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "1:there is no OUTPUT: the backup is damaged, or the file cannot be written",
             "2:the command line is wrong"
         })
-public final class SnapshotConvertCommand implements Callable<Integer> {
+final class SnapshotConvertCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "A backup of Jangada or etcd, or - for standard input.")
     private Path file = Path.of("");
 

@@ -1,11 +1,11 @@
-package io.jangada.cli.offline;
+package io.jangada.cli;
 
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.data.RevisionBump;
 import picocli.CommandLine.Option;
 
 /** The options of etcdutl that raise the revision, for commands that can lose the newest writes. */
-public final class BumpOptions {
+final class BumpOptions {
     /** The warning for a command that was run without these options. */
     static final String WARNING =
             "If a client has seen a later revision, its watch can miss changes: the server detects it only until the"
@@ -31,7 +31,7 @@ public final class BumpOptions {
                     + " Needs --bump-revision.")
     private boolean markCompacted;
 
-    public RevisionBump bump() {
+    RevisionBump bump() {
         if (amount < 0 || amount > RevisionBump.MAX_AMOUNT) {
             throw new ConfigException(
                     "--bump-revision is " + amount + ", but must be from 1 to " + RevisionBump.MAX_AMOUNT);
