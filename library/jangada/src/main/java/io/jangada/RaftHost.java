@@ -15,6 +15,7 @@ import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.node.SharedTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -456,15 +458,26 @@ public final class RaftHost implements AutoCloseable {
         all.add(opened);
         List<RunningNode<?>> running = endChanges();
         parts.transport().drainBeforeClose();
-        CloseLimit limit = new CloseLimit();
+        AtomicLong limitMillis = new AtomicLong(10_000);
         for (RunningNode<?> node : running) {
             node.prepareClose();
-            all.add(() -> limit.close(node));
+            all.add(() -> closeWithin(node, limitMillis));
         }
         try {
             all.close();
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot close the folder of the host. The next start verifies it", e);
+        }
+    }
+
+    /** Halves the limit for the next node if the disk of this one hangs, because the nodes usually share that disk. */
+    private static void closeWithin(RunningNode<?> node, AtomicLong limitMillis) {
+        try {
+            node.close(Duration.ofMillis(limitMillis.get()));
+        } finally {
+            if (node.waitsForDisk()) {
+                limitMillis.set(Math.max(10, limitMillis.get() / 2));
+            }
         }
     }
 

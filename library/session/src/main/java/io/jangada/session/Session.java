@@ -58,7 +58,7 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     private final SessionOptions options;
     private final SessionClock clock;
     private final long id;
-    final long keepAliveNanos;
+    private final long keepAliveNanos;
     private final RequestMemory memory = new RequestMemory();
 
     private final Object lock = new Object();
@@ -84,7 +84,7 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     /** The reason why the session has ended; null while it is open. */
     private @Nullable String endReason;
 
-    Session(Opening<R> opening, SessionReply.Opened<R> opened) {
+    private Session(Opening<R> opening, SessionReply.Opened<R> opened) {
         this.sender = opening.sender;
         this.options = opening.options;
         this.clock = opening.clock;
@@ -336,12 +336,12 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
         return GroupErrors.named(sender.group, new SessionExpiredException(why, !mayHaveEffect));
     }
 
-    static IllegalStateException unexpected(SessionReply<?> reply) {
+    private static IllegalStateException unexpected(SessionReply<?> reply) {
         return new IllegalStateException("Unexpected reply to a session command: " + reply
                 + ". Run the same version of this program on all nodes");
     }
 
-    void keepAliveLater(long delayNanos) {
+    private void keepAliveLater(long delayNanos) {
         clock.after(delayNanos, this::keepAliveIfIdle);
     }
 
@@ -357,6 +357,54 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
             keepAliveLater(wait);
         } else {
             sender.start(new KeepAlive());
+        }
+    }
+
+    /** The command that opens a session. */
+    private static final class Opening<R> extends PendingCommand<R> {
+        private final CompletableFuture<Session<R>> result = new CompletableFuture<>();
+        private final CommandSender<R> sender;
+        private final SessionOptions options;
+        private final SessionClock clock;
+
+        Opening(CommandSender<R> sender, SessionOptions options, SessionClock clock) {
+            this.sender = sender;
+            this.options = options;
+            this.clock = clock;
+        }
+
+        @Override
+        byte[] encoded() {
+            return SessionCommand.open(clock.epochMillis());
+        }
+
+        @Override
+        void replied(SessionReply<R> reply, boolean earlierEffect) {
+            if (reply instanceof SessionReply.Opened<R> opened) {
+                Session<R> session = new Session<>(this, opened);
+                session.keepAliveLater(session.keepAliveNanos);
+                result.complete(session);
+            } else {
+                result.completeExceptionally(GroupErrors.named(sender.group, unexpected(reply)));
+            }
+        }
+
+        @Override
+        void failed(RaftException why) {
+            result.completeExceptionally(why);
+        }
+
+        CompletableFuture<Session<R>> start() {
+            sender.start(this);
+            CompletableFuture<Session<R>> guarded = sender.newFuture();
+            result.whenComplete((session, failure) -> {
+                if (failure == null) {
+                    guarded.complete(session);
+                } else {
+                    guarded.completeExceptionally(failure);
+                }
+            });
+            return guarded;
         }
     }
 

@@ -15,7 +15,6 @@ import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.log.LogFolder;
 import io.jangada.storage.log.SpaceMonitor;
-import io.jangada.storage.snapshot.ContentReader;
 import io.jangada.storage.snapshot.HeldParts;
 import io.jangada.storage.snapshot.IncomingSnapshot;
 import io.jangada.storage.snapshot.Manifest;
@@ -329,7 +328,7 @@ public final class SnapshotFiles implements SnapshotStore {
             if (length == 0) {
                 return NOTHING;
             }
-            byte[] piece = new ContentReader(disk, stored).read(offset, length);
+            byte[] piece = stored.read(disk, offset, length);
             catalog.sent(stored, offset + length == snapshot.sizeBytes());
             return piece;
         } catch (IOException e) {

@@ -1,7 +1,9 @@
 package io.jangada.kv;
 
-import io.jangada.kv.thread.BackgroundThread;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** The executors of a store, and the action that stops them. */
 record StoreThreads(Executor compaction, Executor watches, Runnable stop, boolean inBackground) {
@@ -11,17 +13,28 @@ record StoreThreads(Executor compaction, Executor watches, Runnable stop, boolea
         return new StoreThreads(Runnable::run, Runnable::run, () -> {}, false);
     }
 
-    /** Starts threads that end when they are idle. */
+    /** Starts threads that end after ten idle seconds. */
     static StoreThreads background() {
-        BackgroundThread compaction = new BackgroundThread("jangada-kv-compaction");
-        BackgroundThread watches = new BackgroundThread("jangada-kv-watches");
+        ThreadPoolExecutor compaction = daemonThread("jangada-kv-compaction");
+        ThreadPoolExecutor watches = daemonThread("jangada-kv-watches");
         return new StoreThreads(
                 compaction,
                 watches,
                 () -> {
-                    compaction.close();
-                    watches.close();
+                    compaction.shutdown();
+                    watches.shutdown();
                 },
                 true);
+    }
+
+    private static ThreadPoolExecutor daemonThread(String name) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(16), task -> {
+                    Thread thread = new Thread(task, name);
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 }

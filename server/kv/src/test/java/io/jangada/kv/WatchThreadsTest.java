@@ -6,7 +6,6 @@ import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.WatchEvent;
-import io.jangada.kv.thread.BackgroundThread;
 import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
 import java.util.ArrayList;
@@ -24,19 +23,8 @@ class WatchThreadsTest {
     private static final long SECOND = 1_000_000_000L;
 
     private final NaiveStore oracle = new NaiveStore();
-    private final BackgroundThread compaction = new BackgroundThread("test-compaction");
-    private final BackgroundThread publication = new BackgroundThread("test-watches");
-    private final KeyValueStore store = KeyValueStore.open(
-            new MemoryEngine(),
-            new StoreThreads(
-                    compaction,
-                    publication,
-                    () -> {
-                        compaction.close();
-                        publication.close();
-                    },
-                    true),
-            System::nanoTime);
+    private final KeyValueStore store =
+            KeyValueStore.open(new MemoryEngine(), StoreThreads.background(), System::nanoTime);
     /** The last revision; 0 while the writer runs. */
     private volatile long finished;
 

@@ -76,6 +76,28 @@ public record StoredSnapshot(
         }
     }
 
+    /**
+     * Returns a part of the content as it is sent to another node: one stream, or a manifest and then the state files.
+     * The part must exist completely.
+     */
+    public byte[] read(Disk disk, long offset, int length) throws IOException {
+        ByteBuffer piece = ByteBuffer.allocate(length);
+        long ownBytes = contentBytes();
+        if (offset < ownBytes) {
+            try (SnapshotReader reader = new SnapshotReader(disk, this)) {
+                piece.put(reader.read(offset, (int) Math.min(length, ownBytes - offset)));
+            }
+        }
+        while (manifest != null && piece.hasRemaining()) {
+            long at = offset + piece.position();
+            int number = manifest.partAt(at);
+            try (PartReader reader = new PartReader(disk, manifest.parts().get(number))) {
+                reader.read(at - manifest.startOf(number), piece);
+            }
+        }
+        return piece.array();
+    }
+
     private InputStream openContent(Disk disk) throws IOException {
         return SnapshotStream.open(disk, this, () -> {});
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ParentLink;
-import io.jangada.backup.format.TextHash;
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
@@ -13,6 +12,9 @@ import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +35,20 @@ public final class ArchiveMemory {
 
     ArchiveMemory(Disk disk, ArchiveUrl archive) {
         this.disk = disk;
-        this.url = TextHash.of(archive.toString());
+        this.url = shortHash(archive.toString());
         this.parent = ParentLink.parse(read(PARENT));
         String[] parts = read(NEWEST).split("/");
         if (parts.length == 4 && parts[0].equals(url)) {
             newest = ArchiveObject.parse(parts[1], ArchiveObject.Kind.CHANGES, parts[3]);
+        }
+    }
+
+    /** Returns the first 16 hexadecimal digits of the text's SHA-256. */
+    private static String shortHash(String text) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)), 0, 8);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 

@@ -1,7 +1,10 @@
 package io.jangada.server.command;
 
+import io.jangada.server.config.ApiVersion;
+import io.jangada.server.config.ProductVersion;
 import io.jangada.server.config.Setting;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,7 +42,7 @@ final class EtcdCommand implements Callable<Integer> {
         line.setExpandAtFiles(false);
         line.setPosixClusteredShortOptionsAllowed(false);
         line.getCommandSpec()
-                .versionProvider(new EtcdVersionText(line, environment))
+                .versionProvider(() -> version(line, environment))
                 .addOption(OptionSpec.builder("-h", "--h", "-help", "--help")
                         .usageHelp(true)
                         .description("Print this text.")
@@ -59,6 +62,18 @@ final class EtcdCommand implements Callable<Integer> {
             addOption(line, EtcdFlags.EXPERIMENTAL + name, "VALUE", "", true);
         }
         return line;
+    }
+
+    /** Returns the output of {@code etcd --version}. Scripts read the third word of the first line. */
+    private static String[] version(CommandLine line, Map<String, String> environment) {
+        String fallback = environment.getOrDefault("ETCD_REPORTED_ETCD_VERSION", ApiVersion.DEFAULT.server());
+        return new String[] {
+            "etcd Version: " + line.getParseResult().matchedOptionValue(Setting.REPORTED_ETCD_VERSION.flag(), fallback),
+            "Git SHA: none, this is Jangada " + ProductVersion.CURRENT,
+            "Go Version: none, Java " + Runtime.version(),
+            "Go OS/Arch: " + System.getProperty("os.name").toLowerCase(Locale.ROOT) + "/"
+                    + System.getProperty("os.arch")
+        };
     }
 
     private static void addOption(CommandLine line, String name, String label, String description, boolean hidden) {

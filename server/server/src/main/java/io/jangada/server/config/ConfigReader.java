@@ -75,8 +75,8 @@ public final class ConfigReader {
         if (!MemberName.isValid(name)) {
             throw invalid(Setting.NAME, "use " + MemberName.RULE);
         }
-        TlsReader tls = new TlsReader(new Values());
-        ClientListeners listeners = listeners(tls);
+        TlsReader tls = new TlsReader(this);
+        ClientListeners listeners = listeners();
         List<HttpUrl> advertised = LocalAddress.reachable(
                 given(Setting.ADVERTISE_CLIENT_URLS)
                         ? urls(Setting.ADVERTISE_CLIENT_URLS, HttpUrl::parseInput)
@@ -88,8 +88,8 @@ public final class ConfigReader {
                 given(Setting.DATA_DIR)
                         ? text(Setting.DATA_DIR)
                         : DefaultFolder.of(Path.of(""), name, DefaultFolder.JANGADA, !offline),
-                this::path);
-        boolean moved = tls.isTrue(Setting.MEMBERS_MOVED);
+                ConfigReader::path);
+        boolean moved = isTrue(Setting.MEMBERS_MOVED);
         if (moved && !given(Setting.INITIAL_CLUSTER)) {
             throw invalid(Setting.MEMBERS_MOVED, "the new peer URLs are missing. Set them with --initial-cluster");
         }
@@ -115,8 +115,8 @@ public final class ConfigReader {
                         offline ? null : tls.peers(listenPeers, advertisedPeer),
                         tls.allowedPeers(),
                         tokens(),
-                        tls.isTrue(Setting.STRICT_AUTH),
-                        console(tls, listeners, advertised)),
+                        isTrue(Setting.STRICT_AUTH),
+                        console(listeners, advertised)),
                 new StorageSettings(
                         number(Setting.SNAPSHOT_COUNT),
                         number(Setting.SNAPSHOT_BYTES, 1 << 10, 1L << 40),
@@ -161,7 +161,7 @@ public final class ConfigReader {
         if (!given(Setting.WAL_DIR)) {
             return null;
         }
-        Path folder = parse(Setting.WAL_DIR, text(Setting.WAL_DIR), this::path)
+        Path folder = parse(Setting.WAL_DIR, text(Setting.WAL_DIR), ConfigReader::path)
                 .toAbsolutePath()
                 .normalize();
         Path data = dataDir.toAbsolutePath().normalize();
@@ -171,7 +171,7 @@ public final class ConfigReader {
         return folder;
     }
 
-    private ClientListeners listeners(TlsReader switches) {
+    private ClientListeners listeners() {
         // In etcd, 0 means no limit.
         long streams = number(Setting.MAX_CONCURRENT_STREAMS, 0, 0xFFFF_FFFFL);
         return new ClientListeners(
@@ -179,7 +179,7 @@ public final class ConfigReader {
                 optionalUrls(Setting.LISTEN_CLIENT_HTTP_URLS),
                 optionalUrls(Setting.LISTEN_METRICS_URLS),
                 streams == 0 ? ClientListeners.MAX_STREAMS : (int) Math.min(streams, ClientListeners.MAX_STREAMS),
-                !given(Setting.ENABLE_GRPC_GATEWAY) || switches.isTrue(Setting.ENABLE_GRPC_GATEWAY));
+                !given(Setting.ENABLE_GRPC_GATEWAY) || isTrue(Setting.ENABLE_GRPC_GATEWAY));
     }
 
     private List<HttpUrl> optionalUrls(Setting setting) {
@@ -201,29 +201,11 @@ public final class ConfigReader {
         });
     }
 
-    /** Gives other readers access to the values. */
-    private final class Values implements TlsReader.Source {
-        @Override
-        public @Nullable String get(Setting setting) {
-            return given(setting) ? text(setting) : null;
-        }
-
-        @Override
-        public ConfigException invalid(Setting setting, String why) {
-            return ConfigReader.this.invalid(setting, why);
-        }
-
-        @Override
-        public Path path(Setting setting, String text) {
-            return parse(setting, text, ConfigReader.this::path);
-        }
-    }
-
-    private ConsoleSettings console(TlsReader switches, ClientListeners listeners, List<HttpUrl> advertised) {
+    private ConsoleSettings console(ClientListeners listeners, List<HttpUrl> advertised) {
         return new ConsoleSettings(
                 // The console also reads and writes keys with JSON.
-                given(Setting.CONSOLE) ? switches.isTrue(Setting.CONSOLE) : listeners.jsonApi(),
-                switches.isTrue(Setting.CONSOLE_WITHOUT_AUTH),
+                given(Setting.CONSOLE) ? isTrue(Setting.CONSOLE) : listeners.jsonApi(),
+                isTrue(Setting.CONSOLE_WITHOUT_AUTH),
                 parse(
                         Setting.CONSOLE_HOSTS,
                         given(Setting.CONSOLE_HOSTS) ? text(Setting.CONSOLE_HOSTS) : "",
@@ -303,6 +285,17 @@ public final class ConfigReader {
         return (given.isPresent() ? given.get().value() : setting.defaultText()).strip();
     }
 
+    boolean isTrue(Setting setting) {
+        String text = text(setting);
+        if (!given(setting) || text.matches("0|[fF]|false|False|FALSE")) {
+            return false;
+        }
+        if (text.matches("1|[tT]|true|True|TRUE")) {
+            return true;
+        }
+        throw invalid(setting, "it must be 'true' or 'false'");
+    }
+
     private long number(Setting setting) {
         return number(setting, setting.range().least(), setting.range().most());
     }
@@ -327,7 +320,7 @@ public final class ConfigReader {
         return urls.stream().distinct().toList();
     }
 
-    private Path path(String text) {
+    static Path path(String text) {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {

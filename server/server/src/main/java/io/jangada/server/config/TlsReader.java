@@ -23,21 +23,10 @@ final class TlsReader {
             Setting.PEER_CRL_FILE,
             Setting.PEER_AUTO_TLS);
 
-    private final Source source;
+    private final ConfigReader reader;
 
-    /** The values of settings. */
-    interface Source {
-        /** Returns the value, or null if it was not set. */
-        @Nullable
-        String get(Setting setting);
-
-        ConfigException invalid(Setting setting, String why);
-
-        Path path(Setting setting, String text);
-    }
-
-    TlsReader(Source source) {
-        this.source = source;
+    TlsReader(ConfigReader reader) {
+        this.reader = reader;
     }
 
     /** Returns how clients use TLS. */
@@ -45,22 +34,22 @@ final class TlsReader {
         Path certificates = file(Setting.CERT_FILE);
         Path key = file(Setting.KEY_FILE);
         Path authorities = file(Setting.TRUSTED_CA_FILE);
-        boolean automatic = isTrue(Setting.AUTO_TLS);
+        boolean automatic = reader.isTrue(Setting.AUTO_TLS);
         if (certificates != null && key == null) {
-            throw source.invalid(Setting.CERT_FILE, "its private key is missing. Set it with --key-file");
+            throw reader.invalid(Setting.CERT_FILE, "its private key is missing. Set it with --key-file");
         }
         if (key != null && certificates == null) {
-            throw source.invalid(Setting.KEY_FILE, "its certificate is missing. Set it with --cert-file");
+            throw reader.invalid(Setting.KEY_FILE, "its certificate is missing. Set it with --cert-file");
         }
-        if (isTrue(Setting.CLIENT_CERT_AUTH) && authorities == null) {
-            throw source.invalid(
+        if (reader.isTrue(Setting.CLIENT_CERT_AUTH) && authorities == null) {
+            throw reader.invalid(
                     Setting.CLIENT_CERT_AUTH,
                     "the authority that signs the certificates of clients is missing. Set it with --trusted-ca-file");
         }
         listeners.bySetting().forEach((setting, urls) -> {
             for (HttpUrl url : urls) {
                 if (url.secure() && certificates == null && !automatic) {
-                    throw source.invalid(
+                    throw reader.invalid(
                             setting,
                             "TLS needs a certificate. Set --cert-file and --key-file, or --auto-tls true for a test");
                 }
@@ -72,7 +61,7 @@ final class TlsReader {
                 key,
                 authorities,
                 file(Setting.CLIENT_CRL_FILE),
-                isTrue(Setting.CLIENT_CERT_AUTH),
+                reader.isTrue(Setting.CLIENT_CERT_AUTH),
                 automatic,
                 list(Setting.CIPHER_SUITES).stream()
                         .map(TlsReader::standardName)
@@ -92,25 +81,25 @@ final class TlsReader {
     }
 
     private AllowedNames allowed(Setting commonNames, Setting hosts, Setting authorities) {
-        if (isGiven(commonNames) && isGiven(hosts)) {
-            throw source.invalid(hosts, commonNames.flag() + " is set too. Remove one of them");
+        if (reader.given(commonNames) && reader.given(hosts)) {
+            throw reader.invalid(hosts, commonNames.flag() + " is set too. Remove one of them");
         }
-        Setting given = isGiven(hosts) ? hosts : commonNames;
-        if (!isGiven(given)) {
+        Setting given = reader.given(hosts) ? hosts : commonNames;
+        if (!reader.given(given)) {
             return AllowedNames.ANY;
         }
         if (list(given).isEmpty()) {
-            throw source.invalid(given, "it must contain a name");
+            throw reader.invalid(given, "it must contain a name");
         }
-        if (!isGiven(authorities)) {
-            throw source.invalid(given, "names count only in verified certificates. Set " + authorities.flag());
+        if (!reader.given(authorities)) {
+            throw reader.invalid(given, "names count only in verified certificates. Set " + authorities.flag());
         }
         return new AllowedNames(list(commonNames), list(hosts), given.flag());
     }
 
     private void requireTls(Setting setting, HttpUrl url) {
-        if (!url.secure() && isTrue(Setting.REQUIRE_TLS) && !url.isLoopback()) {
-            throw source.invalid(
+        if (!url.secure() && reader.isTrue(Setting.REQUIRE_TLS) && !url.isLoopback()) {
+            throw reader.invalid(
                     setting,
                     "--require-tls allows http:// only on loopback addresses. Use https:// for " + url.authority());
         }
@@ -123,31 +112,31 @@ final class TlsReader {
         listen.forEach(url -> requireTls(Setting.LISTEN_PEER_URLS, url));
         if (listen.stream().noneMatch(HttpUrl::secure)) {
             if (advertised.secure()) {
-                throw source.invalid(
+                throw reader.invalid(
                         Setting.LISTEN_PEER_URLS,
                         "other members connect to " + advertised + ", so this URL must start with https:// too");
             }
             for (Setting setting : PEER_SETTINGS) {
-                if (isGiven(setting) && (!setting.isSwitch() || isTrue(setting))) {
-                    throw source.invalid(setting, "it needs a URL that starts with https:// in --listen-peer-urls");
+                if (reader.given(setting) && (!setting.isSwitch() || reader.isTrue(setting))) {
+                    throw reader.invalid(setting, "it needs a URL that starts with https:// in --listen-peer-urls");
                 }
             }
             return null;
         }
-        boolean plainText = isTrue(Setting.PEER_ALLOW_PLAIN_TEXT);
+        boolean plainText = reader.isTrue(Setting.PEER_ALLOW_PLAIN_TEXT);
         if (!plainText && !listen.stream().allMatch(HttpUrl::secure)) {
-            throw source.invalid(
+            throw reader.invalid(
                     Setting.LISTEN_PEER_URLS,
                     "it mixes http:// and https://. Use one of them, or set --peer-allow-plain-text to accept both at"
                             + " all these addresses");
         }
         TlsFiles client = peerClient();
-        if (client == null && files.stream().noneMatch(this::isGiven) && isTrue(Setting.PEER_AUTO_TLS)) {
+        if (client == null && files.stream().noneMatch(reader::given) && reader.isTrue(Setting.PEER_AUTO_TLS)) {
             return new PeerTlsSettings(null, plainText);
         }
         for (Setting file : files) {
-            if (!isGiven(file)) {
-                throw source.invalid(
+            if (!reader.given(file)) {
+                throw reader.invalid(
                         Setting.LISTEN_PEER_URLS,
                         "https:// needs " + file.flag() + ", with the certificates of the members. Set it, or"
                                 + " --peer-auto-tls to encrypt without authentication");
@@ -170,68 +159,45 @@ final class TlsReader {
             return null;
         }
         if (key == null) {
-            throw source.invalid(
+            throw reader.invalid(
                     Setting.PEER_CLIENT_CERT_FILE, "its private key is missing. Set it with --peer-client-key-file");
         }
         if (certificates == null) {
-            throw source.invalid(
+            throw reader.invalid(
                     Setting.PEER_CLIENT_KEY_FILE, "its certificate is missing. Set it with --peer-client-cert-file");
         }
-        if (!isGiven(Setting.PEER_CERT_FILE)) {
-            throw source.invalid(
+        if (!reader.given(Setting.PEER_CERT_FILE)) {
+            throw reader.invalid(
                     Setting.PEER_CLIENT_CERT_FILE,
                     "the certificate for incoming connections is missing. Set it with --peer-cert-file");
         }
         return new TlsFiles(certificates, key, null, null);
     }
 
-    private boolean isGiven(Setting setting) {
-        return source.get(setting) != null;
-    }
-
     private @Nullable Path file(Setting setting) {
-        String text = source.get(setting);
-        return text == null ? null : source.path(setting, text);
-    }
-
-    boolean isTrue(Setting setting) {
-        String text = source.get(setting);
-        if (text == null || text.matches("0|[fF]|false|False|FALSE")) {
-            return false;
-        }
-        if (text.matches("1|[tT]|true|True|TRUE")) {
-            return true;
-        }
-        throw source.invalid(setting, "it must be 'true' or 'false'");
+        return reader.given(setting) ? reader.parse(setting, reader.text(setting), ConfigReader::path) : null;
     }
 
     private List<String> list(Setting setting) {
-        String text = source.get(setting);
-        return text == null
-                ? List.of()
-                : List.of(text.split(",", -1)).stream()
-                        .map(String::strip)
-                        .filter(part -> !part.isEmpty())
-                        .toList();
+        return reader.given(setting) ? List.copyOf(ConfigReader.parts(reader.text(setting))) : List.of();
     }
 
     private List<String> versions() {
         int oldest = version(Setting.TLS_MIN_VERSION, 0);
         int newest = version(Setting.TLS_MAX_VERSION, VERSIONS.size() - 1);
         if (oldest > newest) {
-            throw source.invalid(Setting.TLS_MIN_VERSION, "it is newer than --tls-max-version");
+            throw reader.invalid(Setting.TLS_MIN_VERSION, "it is newer than --tls-max-version");
         }
         return JAVA_VERSIONS.subList(oldest, newest + 1);
     }
 
     private int version(Setting setting, int byDefault) {
-        String text = source.get(setting);
-        if (text == null) {
+        if (!reader.given(setting)) {
             return byDefault;
         }
-        int found = VERSIONS.indexOf(text);
+        int found = VERSIONS.indexOf(reader.text(setting));
         if (found < 0) {
-            throw source.invalid(setting, "it must be one of " + String.join(", ", VERSIONS));
+            throw reader.invalid(setting, "it must be one of " + String.join(", ", VERSIONS));
         }
         return found;
     }
