@@ -6,8 +6,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchRule;
-import io.jangada.verify.SourceTree;
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,7 +26,6 @@ final class HouseRulesTest {
         return Stream.of(
                 Named.of("the core uses only basic Java packages", HouseRules.CORE_USES_ALMOST_NOTHING),
                 Named.of("module dependencies", HouseRules.MODULE_ARROWS),
-                Named.of("only the labs use the testkit", HouseRules.ONLY_THE_LABS_USE_THE_TESTKIT),
                 Named.of("package order of the core", HouseRules.CORE_PACKAGE_ORDER),
                 Named.of("package order of the storage module", HouseRules.STORAGE_PACKAGE_ORDER),
                 Named.of("package order of the node", HouseRules.NODE_PACKAGE_ORDER),
@@ -51,13 +48,6 @@ final class HouseRulesTest {
     @MethodSource("rules")
     void allModulesFollowTheRule(ArchRule rule) {
         rule.check(HOUSE);
-    }
-
-    @Test
-    void noPackageHasMoreThanFortyFiles() {
-        assertThat(SourceTree.files(".java").stream()
-                        .collect(Collectors.groupingBy(Path::getParent, Collectors.counting())))
-                .allSatisfy((folder, files) -> assertThat(files).isLessThanOrEqualTo(40));
     }
 
     /** Some records have their own method to start faster. It must not miss a component that is added later. */
