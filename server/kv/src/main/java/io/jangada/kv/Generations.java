@@ -26,7 +26,6 @@ final class Generations {
     private final DiskPressure diskPressure;
     private final WatchGrace grace;
     private final CompletableFuture<EngineException> damage = new CompletableFuture<>();
-    private final StoreFormat format = new StoreFormat();
     private volatile Generation current;
     private CompletableFuture<Void> replacedEnginesClosed = CompletableFuture.completedFuture(null);
 
@@ -49,9 +48,6 @@ final class Generations {
         try {
             converted = Conversion.ifNeeded(engine, room);
             Views views = new Views(converted, room, damage::complete);
-            if (views.usesFiles()) {
-                format.useFiles();
-            }
             return new Generation(
                     converted,
                     views,
@@ -80,10 +76,6 @@ final class Generations {
 
     Generation current() {
         return current;
-    }
-
-    StoreFormat format() {
-        return format;
     }
 
     /** Returns where the store is, for error messages. */

@@ -433,11 +433,6 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         return writer.newestMark();
     }
 
-    /** Returns the choice of the format on disk. */
-    public StoreFormat format() {
-        return generations.format();
-    }
-
     /** Returns the hashes of this store, to compare nodes. */
     public StoreHashes hashes() {
         return new StoreHashes(generations);

@@ -21,11 +21,11 @@ final class StoreSnapshot implements StateSnapshot {
     private @Nullable View view;
 
     /** Call this on the applying thread, after everything that the view shows was written to the engine. */
-    StoreSnapshot(View view, Engine engine, boolean asFiles) {
+    StoreSnapshot(View view, Engine engine) {
         this.view = view;
         this.meta = view.meta();
         this.engine = engine;
-        this.capture = asFiles ? engine.capture().orElse(null) : null;
+        this.capture = engine.capture().orElse(null);
     }
 
     /**

@@ -184,14 +184,10 @@ final class StoreWriter {
     synchronized Optional<StateSnapshot> snapshot() {
         requireBetweenRuns();
         Generation current = generations.current();
-        boolean asFiles = generations.format().usesFiles();
         failed = true; // The node continues after an exception, but a failed write must not be retried.
-        if (asFiles) {
-            current.views().markUseOfFiles();
-        }
         current.catchUp(applied);
         failed = false;
-        return Optional.of(new StoreSnapshot(generations.acquire(), current.engine(), asFiles));
+        return Optional.of(new StoreSnapshot(generations.acquire(), current.engine()));
     }
 
     synchronized void replace(long index, long term, Generations.Replacement replacement) throws IOException {

@@ -196,7 +196,6 @@ class LeaseRulesTest {
         }
         // The folder has format 1, as one of an older program version.
         try (KeyValueStore disk = KeyValueStore.onDisk(folder.resolve("disk"))) {
-            disk.format().useFiles();
             fill(disk);
             hash = disk.stateHash();
             try (KeyValueStore fromFiles = KeyValueStore.onDisk(folder.resolve("files"));

@@ -34,17 +34,11 @@ class SnapshotFilesTest {
         this.folder = folder;
     }
 
-    private static KeyValueStore withFiles(Path folder) throws IOException {
-        KeyValueStore store = KeyValueStore.onDisk(folder);
-        store.format().useFiles();
-        return store;
-    }
-
     @Test
     void randomStatesAreRestoredAndContinueAlike() throws IOException {
         for (long seed = 0; seed < Seeds.count(8); seed++) {
-            try (KeyValueStore store = withFiles(folder.resolve("from-" + seed));
-                    KeyValueStore other = withFiles(folder.resolve("to-" + seed))) {
+            try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from-" + seed));
+                    KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to-" + seed))) {
                 apply(other, new RandomRequests(seed + 5), 1, 20);
                 apply(store, new RandomRequests(seed), 1, REQUESTS);
                 try (StateSnapshot held = store.snapshot().orElseThrow()) {
@@ -59,7 +53,7 @@ class SnapshotFilesTest {
             }
             assertThat(names(folder.resolve("from-" + seed))).containsExactly("db-00000001");
             assertThat(names(folder.resolve("to-" + seed))).containsExactly("db-00000002");
-            try (KeyValueStore again = withFiles(folder.resolve("to-" + seed))) {
+            try (KeyValueStore again = KeyValueStore.onDisk(folder.resolve("to-" + seed))) {
                 assertThat(again.lastApplied()).isEqualTo(2L * REQUESTS);
             }
         }
@@ -70,8 +64,8 @@ class SnapshotFilesTest {
      */
     @Test
     void tablesAreLinkedInBothDirections() throws IOException {
-        try (KeyValueStore store = withFiles(folder.resolve("from"));
-                KeyValueStore other = withFiles(folder.resolve("to"))) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from"));
+                KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to"))) {
             fill(store, 1, 100, 1_000);
             try (StateSnapshot held = store.snapshot().orElseThrow()) {
                 List<StateFile> files = held.files();
@@ -106,8 +100,8 @@ class SnapshotFilesTest {
 
     @Test
     void laterWritesAreNotInTheCollectedFiles() throws IOException {
-        try (KeyValueStore store = withFiles(folder.resolve("from"));
-                KeyValueStore other = withFiles(folder.resolve("to"))) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from"));
+                KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to"))) {
             fill(store, 1, 50, 100);
             long hash = store.stateHash();
             try (StateSnapshot held = store.snapshot().orElseThrow()) {
@@ -125,8 +119,8 @@ class SnapshotFilesTest {
     /** The later commands fill several write buffers before the files are requested. */
     @Test
     void theFilesHaveTheCapturedStateUnderHeavyLoad() throws IOException {
-        try (KeyValueStore store = withFiles(folder.resolve("from"));
-                KeyValueStore other = withFiles(folder.resolve("to"))) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from"));
+                KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to"))) {
             fill(store, 1, 50, 100);
             long hash = store.stateHash();
             try (StateSnapshot held = store.snapshot().orElseThrow()) {
@@ -139,9 +133,9 @@ class SnapshotFilesTest {
 
     @Test
     void aSnapshotKeepsItsStateDuringARestore() throws IOException {
-        try (KeyValueStore store = withFiles(folder.resolve("one"));
-                KeyValueStore source = withFiles(folder.resolve("two"));
-                KeyValueStore other = withFiles(folder.resolve("three"))) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"));
+                KeyValueStore source = KeyValueStore.onDisk(folder.resolve("two"));
+                KeyValueStore other = KeyValueStore.onDisk(folder.resolve("three"))) {
             fill(store, 1, 10, 10);
             long old = store.stateHash();
             fill(source, 1, 20, 10);
@@ -158,12 +152,12 @@ class SnapshotFilesTest {
 
     @Test
     void theRemainsOfACrashAreRemoved() throws IOException {
-        try (KeyValueStore store = withFiles(folder)) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
             fill(store, 1, 10, 10);
         }
         Files.createDirectory(folder.resolve("captured"));
         Files.writeString(folder.resolve("captured").resolve("CURRENT"), "MANIFEST-000001\n");
-        try (KeyValueStore store = withFiles(folder)) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
             assertThat(store.lastApplied()).isEqualTo(10);
         }
         assertThat(names(folder)).containsExactly("db-00000001");
@@ -172,8 +166,8 @@ class SnapshotFilesTest {
     /** A backup can come from a longer log than that of the group which restores it. */
     @Test
     void filesOfALaterIndexAreRestored() throws IOException {
-        try (KeyValueStore store = withFiles(folder.resolve("one"));
-                KeyValueStore source = withFiles(folder.resolve("two"))) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"));
+                KeyValueStore source = KeyValueStore.onDisk(folder.resolve("two"))) {
             fill(store, 1, 10, 10);
             fill(source, 1, 20, 10);
             try (StateSnapshot newer = source.snapshot().orElseThrow()) {
@@ -187,17 +181,17 @@ class SnapshotFilesTest {
     @Test
     void invalidFilesLeaveTheOldStateUnchanged() throws IOException {
         long hash;
-        try (KeyValueStore store = withFiles(folder.resolve("one"))) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"))) {
             fill(store, 1, 10, 10);
             hash = store.stateHash();
         }
         Path other = Files.writeString(folder.resolve("CURRENT"), "no such thing");
-        try (KeyValueStore store = withFiles(folder.resolve("one"))) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"))) {
             assertThat(store.stateHash()).isEqualTo(hash);
             assertThatThrownBy(() -> store.restoreFiles(30, 1, List.of(StateFile.at(other))))
                     .isInstanceOf(IOException.class);
         }
-        try (KeyValueStore store = withFiles(folder.resolve("one"))) {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"))) {
             assertThat(store.stateHash()).isEqualTo(hash);
         }
     }
@@ -226,7 +220,7 @@ class SnapshotFilesTest {
         Path inside = Files.createDirectories(place.resolve(name).resolve(half)).resolve("deep");
         Files.createDirectories(outside.resolve(half));
         Files.move(outside, inside);
-        try (KeyValueStore store = withFiles(place);
+        try (KeyValueStore store = KeyValueStore.onDisk(place);
                 KeyValueStore source = KeyValueStore.inMemory()) {
             fill(source, 1, 50, 100);
             ByteArrayOutputStream stream = new ByteArrayOutputStream();
@@ -244,7 +238,7 @@ class SnapshotFilesTest {
         } finally {
             Files.move(inside, outside);
         }
-        try (KeyValueStore again = withFiles(place)) {
+        try (KeyValueStore again = KeyValueStore.onDisk(place)) {
             assertThat(again.lastApplied()).isEqualTo(50);
             assertThat(names(place)).containsExactly("db-00000003");
         }

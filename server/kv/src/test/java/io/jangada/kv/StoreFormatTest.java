@@ -35,22 +35,12 @@ class StoreFormatTest {
     }
 
     @Test
-    void snapshotsAreStreamsUntilFilesAreChosen() throws IOException {
-        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
-            assertThat(hasFiles(store)).isFalse();
-            store.format().useFiles();
-            assertThat(hasFiles(store)).isTrue();
+    void aConvertedStoreHasSnapshotsOfFiles() throws IOException {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder);
+                var snapshot = store.snapshot().orElseThrow()) {
+            assertThat(snapshot.files()).isNotEmpty();
         }
         assertThat(record(0).getInt(4)).isEqualTo(5);
-        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
-            assertThat(hasFiles(store)).isTrue();
-        }
-    }
-
-    private static boolean hasFiles(KeyValueStore store) throws IOException {
-        try (var snapshot = store.snapshot().orElseThrow()) {
-            return !snapshot.files().isEmpty();
-        }
     }
 
     @Test

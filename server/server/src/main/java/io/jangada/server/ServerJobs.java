@@ -5,21 +5,16 @@ import io.jangada.server.api.call.Backend;
 import io.jangada.server.auth.TokenUpkeep;
 import io.jangada.server.cluster.AlarmUpkeep;
 import io.jangada.server.cluster.AutoCompaction;
-import io.jangada.server.cluster.ClusterFeature;
-import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.DiskSpaceReclaimer;
 import io.jangada.server.cluster.DivergenceCheck;
-import io.jangada.server.cluster.FormatUpgrade;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.LeaseExpiry;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberAnnouncement;
 import io.jangada.server.cluster.MovedMembers;
-import io.jangada.server.cluster.Polling;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -30,8 +25,6 @@ import java.util.function.Supplier;
  * @param timers returns a timer for each job. The jobs end with their timers
  */
 public record ServerJobs(Backend backend, ServerConfig config, Supplier<ScheduledExecutorService> timers) {
-    private static final Duration LEASES_TIMEOUT = Duration.ofSeconds(1);
-
     /**
      * Starts the jobs. Some of them wait until the store is up to date.
      *
@@ -40,12 +33,11 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
      */
     public void begin(List<HttpUrl> clientUrls, Runnable endStreams, Runnable ready) {
         ClusterRequests<KvResponse> requests = backend.requests();
-        ClusterFeatures features = backend.clusterView().features();
         MemberAddress address = new MemberAddress(
                 config.name(),
                 List.of(config.advertisePeerUrl()),
                 clientUrls,
-                ClusterFeatures.OWN_LEVEL,
+                MemberAddress.OWN_LEVEL,
                 IndexQuota.announcement());
         DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(backend.node(), backend.store());
         LeaseExpiry.begin(backend, timers.get());
@@ -53,9 +45,6 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
         new TokenUpkeep(backend.access().tokens(), requests, timers.get()).begin();
         backend.rebuild()
                 .begin(timers.get())
-                // A new cluster needs a moment for leases. One with a member of release 0.1.0 serves without them.
-                .thenCompose(current -> new Polling(requests.clock(), timers.get())
-                        .until(() -> features.isAvailable(ClusterFeature.LEASES), LEASES_TIMEOUT))
                 .thenRun(() -> {
                     new DivergenceCheck(
                                     backend, timers.get(), backend.readPool().wholeStore())
@@ -63,7 +52,6 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
                             .thenRun(backend.rebuild()::compared);
                     ready.run();
                     new AlarmUpkeep(backend, timers.get(), reclaimer::setQuotaExceeded, endStreams).begin();
-                    new FormatUpgrade(backend.store(), features).begin(timers.get());
                     new MemberAnnouncement(backend, timers.get(), address, new MovedMembers(config)).begin();
                 });
     }

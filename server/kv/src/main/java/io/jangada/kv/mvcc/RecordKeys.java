@@ -26,7 +26,7 @@ public final class RecordKeys {
     static final byte[] META = {0x01};
     static final byte[] EXACT_TERM = {0x02};
     static final byte[] STREAM_VERSION = {0x04};
-    static final byte[] USES_FILES = {0x05};
+    // Stores of releases up to 0.7.0 can have the key 05, which is unused.
 
     public static final byte CURRENT = 0x10;
     public static final byte HISTORY = 0x20;

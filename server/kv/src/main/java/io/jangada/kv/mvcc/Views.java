@@ -170,22 +170,6 @@ public final class Views {
         }
     }
 
-    /** Returns whether {@link #markUseOfFiles} was called for this store. */
-    public boolean usesFiles() {
-        try (Snapshot state = engine.snapshot()) {
-            return state.get(RecordKeys.USES_FILES) != null;
-        }
-    }
-
-    /** Records that the snapshots of this store consist of files. */
-    public void markUseOfFiles() {
-        if (!usesFiles()) {
-            Batch batch = new Batch();
-            batch.put(RecordKeys.USES_FILES, new byte[0]);
-            engine.write(batch);
-        }
-    }
-
     /** Records that all changes before this revision were removed from the engine. Only for the compaction's thread. */
     void removedBefore(long revision, long freedBytes, long keptBytes) {
         removedBefore = revision;

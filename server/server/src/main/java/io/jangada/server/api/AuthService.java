@@ -52,12 +52,9 @@ import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.PermissionMessages;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
-import io.jangada.server.auth.FirstUserCheck;
-import io.jangada.server.auth.HashedPasswords;
 import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
 import io.jangada.server.auth.Passwords;
-import io.jangada.server.cluster.FeatureWait;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ServerError;
@@ -71,9 +68,7 @@ import java.util.function.Supplier;
 /** The Auth service: users, roles, permissions and tokens. */
 final class AuthService extends AuthGrpc.AuthImplBase {
     private final AccessControl access;
-    private final FirstUserCheck firstUser;
     private final Passwords passwords;
-    private final HashedPasswords hashedPasswords;
     private final Logins logins;
     private final LeaderWatch watch;
     private final EtcdHeaders headers;
@@ -83,11 +78,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     AuthService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits) {
         this.access = backend.access();
-        FeatureWait features = new FeatureWait(backend.clusterView().features(), backend.requests());
-        this.firstUser = new FirstUserCheck(backend.store(), backend.clusterView(), features);
         this.passwords =
                 new Passwords(backend.readPool().dedicated(), backend.requests().clock()::nanoTime, backend.budget());
-        this.hashedPasswords = new HashedPasswords(backend.clusterView(), features);
         this.logins = new Logins(access, passwords);
         this.watch = backend.watch();
         this.headers = headers;
@@ -253,14 +245,13 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     private CompletableFuture<String> hash(String password, String hashed, UnaryCall<?> call) {
         if (hashed.isEmpty()) {
-            CompletableFuture<String> hash =
-                    passwords.hash(password, hashedPasswords.allCanCheck(), LoginConnection.current());
+            CompletableFuture<String> hash = passwords.hash(password, LoginConnection.current());
             // The queue would keep the request after its charge has ended.
             call.whenCancelled(() -> hash.cancel(false));
             return hash;
         }
         require(password.isEmpty(), ServerError.HASHED_PASSWORD);
-        return hashedPasswords.decode(hashed, call.deadlineNanos(), call.eventLoop());
+        return CompletableFuture.completedFuture(Passwords.decodeHash(hashed));
     }
 
     private static void require(boolean holds, ServerError otherwise) {
@@ -373,10 +364,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private <T extends MessageLite> void execute(
             UnaryCall<T> call, CompletableFuture<AuthRequest> request, Function<ResponseHeader, T> answer) {
         call.replyAfter(
-                firstUser
-                        .passed(call.deadlineNanos(), call.eventLoop())
-                        .thenCombine(request, (passed, change) -> change)
-                        .thenCompose(change -> commands.propose(change, call)),
+                request.thenCompose(change -> commands.propose(change, call)),
                 changed -> answer.apply(headers.at(changed.revision())));
     }
 }

@@ -6,13 +6,11 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.RequestRules;
 import io.jangada.kv.TxnRequests;
-import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.Compare;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
-import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.TxnRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
@@ -21,9 +19,7 @@ import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.cluster.ActiveAlarms;
-import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterRequests;
-import io.jangada.server.cluster.FeatureWait;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ServerError;
@@ -35,14 +31,10 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Proposes the commands of clients: for keys, leases, locks, elections, users and roles. */
 final class Commands {
-    /** The largest command of a member without {@link ClusterFeature#LARGE_COMMANDS}. */
-    private static final int MAX_OLD_COMMAND_BYTES = 2 << 20;
-
     private final KeyValueStore store;
     private final AccessControl access;
     private final ClusterRequests<KvResponse> requests;
     private final IndexQuota quota;
-    private final FeatureWait features;
     private final ActiveAlarms alarms;
     private final Duration timeout;
     private final int maxRequestBytes;
@@ -54,14 +46,13 @@ final class Commands {
         this.access = backend.access();
         this.requests = backend.requests();
         this.quota = new IndexQuota(backend);
-        this.features = new FeatureWait(backend.clusterView().features(), requests);
         this.alarms = backend.alarms();
         this.timeout = backend.limits().requestTimeout();
         this.maxRequestBytes = backend.limits().maxRequestBytes();
         this.minTtlSeconds = minTtlSeconds(backend.timing());
         // etcd ends the renewals of a client that requires a leader only after three election timeouts without one.
         long renewalNanos = Math.max(timeout.toNanos(), 3 * backend.timing().electionTimeoutMinNanos());
-        this.renewals = new LeaseRenewals(requests, features, Duration.ofNanos(renewalNanos));
+        this.renewals = new LeaseRenewals(requests, Duration.ofNanos(renewalNanos));
     }
 
     /** Returns 1.5 times the longest election timeout, as in etcd, so that leases outlast an election. */
@@ -129,19 +120,7 @@ final class Commands {
         if (command.length > maxRequestBytes && !isGuardedPutThatFits(request.content())) {
             return CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE));
         }
-        CompletableFuture<Void> readable;
-        if (command.length > MAX_OLD_COMMAND_BYTES) {
-            readable = features.require(
-                    ClusterFeature.LARGE_COMMANDS, ServerError.REQUEST_TOO_LARGE, deadlineNanos, timer);
-        } else if (request.content() instanceof LeaseGrantRequest || request.content() instanceof LeaseRevokeRequest) {
-            readable = features.require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, deadlineNanos, timer);
-        } else if (request.content() instanceof AlarmChangeRequest) {
-            readable = features.require(
-                    ClusterFeature.ALARMS, ServerError.OLD_MEMBERS_WITHOUT_ALARMS, deadlineNanos, timer);
-        } else {
-            return quota.propose(request, command, deadlineNanos, timer);
-        }
-        return readable.thenCompose(available -> quota.propose(request, command, deadlineNanos, timer));
+        return quota.propose(request, command, deadlineNanos, timer);
     }
 
     /** One condition on the key of a put does not count, so that each value can be written back atomically. */

@@ -3,10 +3,7 @@ package io.jangada.server.api;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseRenewRequest;
-import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterRequests;
-import io.jangada.server.cluster.FeatureWait;
-import io.jangada.server.net.ServerError;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -40,7 +37,6 @@ final class LeaseRenewals {
     private static final long REPEAT_MILLIS = 500;
 
     private final ClusterRequests<KvResponse> requests;
-    private final FeatureWait features;
     private final Duration timeout;
 
     /** The renewals of the next commands, by the ID of their lease. */
@@ -49,9 +45,8 @@ final class LeaseRenewals {
     /** The commands that are in flight or about to be sent. Each is followed by the next one that waits. */
     private int commands;
 
-    LeaseRenewals(ClusterRequests<KvResponse> requests, FeatureWait features, Duration timeout) {
+    LeaseRenewals(ClusterRequests<KvResponse> requests, Duration timeout) {
         this.requests = requests;
-        this.features = features;
         this.timeout = timeout;
     }
 
@@ -94,9 +89,8 @@ final class LeaseRenewals {
         };
         Future<?> late = timer.schedule(sendNext, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         // The first stage also turns an exception of the second into a failure, which the clients then receive.
-        features.require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, requests.deadlineAfter(timeout), timer)
-                .thenCompose(available ->
-                        propose(KvCommands.encode(new LeaseRenewRequest(List.copyOf(batch.keySet()))), timer))
+        CompletableFuture.completedFuture(new LeaseRenewRequest(List.copyOf(batch.keySet())))
+                .thenCompose(request -> propose(KvCommands.encode(request), timer))
                 // In one task of the event loop, the responses share a write to the socket.
                 .whenCompleteAsync(
                         (response, failure) -> {

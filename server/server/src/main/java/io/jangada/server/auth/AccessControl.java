@@ -144,7 +144,7 @@ public final class AccessControl {
 
     /**
      * Returns the request to propose: with the user, so that the store checks the permissions again when it applies the
-     * request. Without authentication, that is the request itself, which older members understand too.
+     * request. Without authentication, that is the request itself.
      */
     public KvRequest authorized(Caller caller, KvRequest request) {
         AuthState state = store.auth();

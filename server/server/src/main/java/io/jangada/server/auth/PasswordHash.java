@@ -13,7 +13,7 @@ import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
  * Hashes of passwords: {@code $2a$10$<salt and hash>} for bcrypt, which etcd can check too, or
- * {@code pbkdf2-sha256$200000$<salt>$<hash>}, which all releases can check and which has no limit of length.
+ * {@code pbkdf2-sha256$200000$<salt>$<hash>}, which has no limit of length.
  */
 public final class PasswordHash {
     private static final String ALGORITHM = "pbkdf2-sha256";
@@ -27,9 +27,6 @@ public final class PasswordHash {
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
-
-    /** A hash that no password has. Checking it takes as long as checking the hash of a user. */
-    static final String OF_NO_PASSWORD = text(ROUNDS, new byte[SALT_BYTES], new byte[HASH_BYTES]);
 
     /** A hash that no password has, in the format of etcd. */
     public static final String OF_NO_PASSWORD_IN_BCRYPT = "$2a$" + COST / 10 + COST % 10 + "$" + ".".repeat(53);
@@ -58,12 +55,10 @@ public final class PasswordHash {
         return BCrypt.hashpw(password, BCrypt.gensalt("$2a", COST, RANDOM));
     }
 
-    /** Returns a new hash in which each byte of the password counts. It uses bcrypt if that is allowed and possible. */
-    static String of(String password, boolean bcryptAllowed) {
+    /** Returns a new hash in which each byte of the password counts. It uses bcrypt if possible. */
+    static String of(String password) {
         // bcrypt marks the end with a zero byte. If that does not fit, all longer passwords with this prefix match.
-        if (bcryptAllowed
-                && password.getBytes(StandardCharsets.UTF_8).length < MAX_BCRYPT_BYTES
-                && password.indexOf(0) < 0) {
+        if (password.getBytes(StandardCharsets.UTF_8).length < MAX_BCRYPT_BYTES && password.indexOf(0) < 0) {
             return bcryptOf(password);
         }
         byte[] salt = new byte[SALT_BYTES];

@@ -6,6 +6,8 @@ import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +24,12 @@ import java.util.stream.Stream;
 public final class Passwords {
     private static final int THREADS = 2;
     private static final int MAX_CHARACTERS = 4_096;
+
+    /** The highest cost of a hash from a client. Each step doubles the time of a login; this one takes a second. */
+    private static final int MAX_COST = 14;
+
+    /** The Base64 of a bcrypt hash has exactly this length. */
+    private static final String ENCODED_HASH = "[+/A-Za-z0-9]{80}";
 
     private final PasswordQueue queue;
     /** The number of unfinished checks of each user at each address. */
@@ -55,15 +63,26 @@ public final class Passwords {
     }
 
     /** Returns the hash of a new password. An empty password gets a hash that no password has. */
-    public CompletableFuture<String> hash(String password, boolean bcryptAllowed, LoginConnection connection) {
+    public CompletableFuture<String> hash(String password, LoginConnection connection) {
         requireShort(password);
         return isEmpty(password)
-                ? CompletableFuture.completedFuture(ofNoPassword(bcryptAllowed))
-                : queue.submit(connection, () -> PasswordHash.of(password, bcryptAllowed));
+                ? CompletableFuture.completedFuture(PasswordHash.OF_NO_PASSWORD_IN_BCRYPT)
+                : queue.submit(connection, () -> PasswordHash.of(password));
     }
 
-    private static String ofNoPassword(boolean bcrypt) {
-        return bcrypt ? PasswordHash.OF_NO_PASSWORD_IN_BCRYPT : PasswordHash.OF_NO_PASSWORD;
+    /**
+     * Returns the bcrypt hash that a client has sent in the field {@code hashedPassword}.
+     *
+     * @throws ServerException if the field is invalid
+     */
+    public static String decodeHash(String field) {
+        String hash = field.matches(ENCODED_HASH)
+                ? new String(Base64.getDecoder().decode(field), StandardCharsets.UTF_8)
+                : "";
+        if (!PasswordHash.isBcrypt(hash) || Integer.parseInt(hash.substring(4, 6)) > MAX_COST) {
+            throw new ServerException(ServerError.HASHED_PASSWORD);
+        }
+        return hash;
     }
 
     /** PBKDF2 ignores zero bytes at the end of a password. */
@@ -77,7 +96,7 @@ public final class Passwords {
      */
     CompletableFuture<?> check(String name, String password, AuthState state, LoginConnection connection) {
         User user = state.users().get(name);
-        String hash = user == null || user.passwordHash().isEmpty() ? ofNoPassword(true) : user.passwordHash();
+        String hash = user == null || user.passwordHash().isEmpty() ? PasswordHash.OF_NO_PASSWORD_IN_BCRYPT : user.passwordHash();
         LoginLimit limit = user == null ? ofOtherNames : ofUsers;
         return new Check(limit, connection.sourceOf(name), password, hash, state, connection).start();
     }
@@ -163,7 +182,7 @@ public final class Passwords {
         /** A failed login computes one hash of each cost in use, so its duration does not depend on the name. */
         private void compareWithOtherCosts() {
             Stream.concat(
-                            Stream.of(hash, ofNoPassword(true)),
+                            Stream.of(hash, PasswordHash.OF_NO_PASSWORD_IN_BCRYPT),
                             state.users().values().stream().map(User::passwordHash))
                     .filter(PasswordHash::isValid)
                     .map(PasswordHash::decoyOf)

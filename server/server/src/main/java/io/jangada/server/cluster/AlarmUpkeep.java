@@ -166,9 +166,6 @@ public final class AlarmUpkeep {
 
     /** Proposes a change, which the next check repeats if it fails. */
     private void change(boolean raise, Alarm alarm) {
-        if (!clusterView.features().isAvailable(ClusterFeature.ALARMS)) {
-            return;
-        }
         byte[] command = KvCommands.encode(new AlarmChangeRequest(raise, alarm));
         // A member that lags must not disarm an alarm that a client has raised meanwhile.
         requests.readBarrier(requests.deadlineAfter(LIMIT), timer)

@@ -13,7 +13,6 @@ public final class ClusterView {
     private final ClusterId cluster;
     private final NodeId self;
     private final Supplier<MembershipAt> membership;
-    private final ClusterFeatures features = new ClusterFeatures(this::currentMembership);
 
     public ClusterView(ClusterId cluster, NodeId self, Supplier<MembershipAt> membership) {
         this.cluster = cluster;
@@ -38,11 +37,6 @@ public final class ClusterView {
     /** Returns the membership in force, without the index of its entry. */
     public Membership currentMembership() {
         return membership().membership();
-    }
-
-    /** Returns the features of the current members. */
-    public ClusterFeatures features() {
-        return features;
     }
 
     /** Returns all members, ordered by identity. */

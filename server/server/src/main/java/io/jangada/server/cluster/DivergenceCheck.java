@@ -96,8 +96,7 @@ public final class DivergenceCheck {
     }
 
     private boolean canCompare() {
-        return clusterView.features().isAvailable(ClusterFeature.STATE_MARKS)
-                && clusterView.currentMembership().members().size() > 1;
+        return clusterView.currentMembership().members().size() > 1;
     }
 
     void check() {

@@ -51,7 +51,7 @@ public final class IndexQuota {
 
     private static final int SHARE_IN_PROGRESS = 6;
 
-    /** Release 0.3.0 announces this part of its heap, which is its limit, and reads announcements in the same way. */
+    /** The membership stores this fraction of the heap of each member. */
     private static final int ANNOUNCED_SHARE = 3;
 
     private final LocalMember member;

@@ -29,13 +29,15 @@ import java.util.StringJoiner;
  * @param name the name; empty for a member that was added but not started yet
  * @param peerUrls the addresses for other members; there is at least one, and they are tried in turn
  * @param clientUrls the addresses for clients; empty until the member has announced them
- * @param level the {@linkplain ClusterFeatures features} of the member; 0 if it was not started yet or runs commit
- *     0.1.0
+ * @param level {@link #OWN_LEVEL} after the first start of the member, and 0 before
  * @param maxIndexBytes a third of the member's heap, which determines the {@linkplain IndexQuota limit of the index}; 0
  *     if it has announced none
  */
 public record MemberAddress(
         String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, int level, long maxIndexBytes) {
+    /** Release 0.7.0 rejects users and large requests, and avoids bcrypt, until all members announce this level. */
+    public static final int OWN_LEVEL = 5;
+
     private static final String NAME = "name";
     private static final String PEERS = "peers";
     private static final String SECURE_PEERS = "secure-peers";

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Announces this member's name, client URLs, level and memory for the index to the cluster with a membership change,
  * unless the membership already contains them. Retries with increasing pauses until this succeeds, and checks again
- * from time to time: older members remove the level when they change the address of a member.
+ * from time to time, because the membership can change.
  */
 public final class MemberAnnouncement {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAnnouncement.class);

@@ -1,5 +1,5 @@
 /**
- * This member in its cluster: its requests to the Raft node, the members and their features, alarms, and the periodic
+ * This member in its cluster: its requests to the Raft node, the members, alarms, and the periodic
  * jobs.
  */
 @NullMarked

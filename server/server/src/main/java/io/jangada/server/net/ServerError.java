@@ -37,14 +37,6 @@ public enum ServerError {
             Status.Code.RESOURCE_EXHAUSTED,
             "etcdserver: the disk of this member has too little free space to rewrite the store, or a backup keeps the"
                     + " data; free some space, or wait for the backup, and repeat"),
-    OLD_MEMBERS(
-            Status.Code.UNAVAILABLE,
-            "etcdserver: leases need a cluster in which all members run this version or a newer one. Upgrade the other"
-                    + " members, and repeat"),
-    OLD_MEMBERS_WITHOUT_ALARMS(
-            Status.Code.UNAVAILABLE,
-            "etcdserver: alarms need a cluster in which all members run this version or a newer one. Upgrade the other"
-                    + " members, and repeat"),
     AUTH_NOT_ENABLED(Status.Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
     AUTH_FAILED(Status.Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
     INVALID_TOKEN(Status.Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),

@@ -64,8 +64,7 @@ async function read(processes) {
   cluster.self = cluster.members.find(member => member.id === state.header.member_id)
     ?? {id: state.header.member_id, name: hexId(state.header.member_id), state, status};
   cluster.leader = cluster.members.find(member => member.id === state.leader) ?? null;
-  // Behind a load balancer, the answer can come from a member with an older version.
-  cluster.index = report.index ?? cluster.index;
+  cluster.index = report.index;
   cluster.error = null;
   addEvents(report.events, cluster.self.id);
 }

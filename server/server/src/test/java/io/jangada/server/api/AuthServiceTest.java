@@ -29,7 +29,6 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.BackupState;
 import io.jangada.server.auth.PasswordHash;
-import io.jangada.server.cluster.ClusterFeature;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -228,21 +227,6 @@ class AuthServiceTest {
                 "INVALID_ARGUMENT etcdserver: user name is empty");
     }
 
-    /** Members of older versions would stop at the first command for a user. */
-    @Test
-    void nothingIsWrittenForUsersWhileThereAreOlderMembers() {
-        port.node().become(TestPort.members(0x9, 0));
-        long before = port.store().lastApplied();
-        assertThatThrownBy(() -> auth.roleAdd(
-                        AuthRoleAddRequest.newBuilder().setName("r").build()))
-                .hasMessageContainingAll("UNAVAILABLE", "n1, n2", "Upgrade");
-        assertThat(port.store().lastApplied()).isEqualTo(before);
-        port.node().become(TestPort.members(0x9));
-        auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build());
-        port.node().become(TestPort.members(0x9, 0));
-        auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("later").build());
-    }
-
     private static AuthUserChangePasswordRequest.Builder passwordOf(String user) {
         return AuthUserChangePasswordRequest.newBuilder().setName(user);
     }
@@ -273,12 +257,10 @@ class AuthServiceTest {
     }
 
     @Test
-    void aBcryptHashIsAcceptedWhenAllMembersCanCheckIt() {
+    void aBcryptHashIsAccepted() {
         addUser("u", "pw");
         String longest = "ü".repeat(36);
         String hash = PasswordHash.bcryptOf(longest);
-        assertThatThrownBy(() -> changeToHash(hash)).hasMessageContainingAll("FAILED_PRECONDITION", "n1, n2");
-        port.node().become(TestPort.members(0x9, ClusterFeature.BCRYPT.level()));
         assertThatThrownBy(() -> changeToHash(hash.replace("$04$", "$15$"))).hasMessageContaining("at most 14");
         changeToHash(hash);
         new TestUsers(port);
@@ -288,17 +270,11 @@ class AuthServiceTest {
     }
 
     @Test
-    void newPasswordsUseBcryptOnlyWhenAllMembersCanCheckIt() {
-        addUser("early", "pw");
-        port.node().become(TestPort.members(0x9, ClusterFeature.BCRYPT.level()));
-        addUser("late", "pw");
-
+    void newPasswordsUseBcrypt() {
+        addUser("u", "pw");
         assertThat(port.store().auth().users().values())
-                .map(user -> PasswordHash.isBcrypt(user.passwordHash()))
-                .containsExactly(false, true);
-        new TestUsers(port);
-        assertThat(login("early", "pw")).isNotEmpty();
-        assertThat(login("late", "pw")).isNotEmpty();
+                .singleElement()
+                .matches(user -> PasswordHash.isBcrypt(user.passwordHash()));
     }
 
     private void changeToHash(String hash) {

@@ -26,7 +26,6 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.model.Lease;
 import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.cluster.ClusterRequests;
-import io.jangada.server.cluster.FeatureWait;
 import io.jangada.server.cluster.LeaderWatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +38,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the Lease service as a client sees it. */
@@ -163,8 +161,6 @@ class LeaseServiceTest {
     private LeaseRenewals newRenewals() {
         return new LeaseRenewals(
                 new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100, Clock.SYSTEM),
-                new FeatureWait(
-                        port.backend().clusterView().features(), port.backend().requests()),
                 Duration.ofSeconds(60));
     }
 
@@ -237,19 +233,6 @@ class LeaseServiceTest {
         renew(7);
         assertThat(renewed.end()).isEqualTo("UNAVAILABLE etcdserver: request timed out");
         assertThat(port.store().leases().find(7)).isNotNull().isNotEqualTo(granted);
-    }
-
-    /** Older members would stop at a command for leases. */
-    @Test
-    @Tag("slow")
-    void noCommandForLeasesIsProposedWhileThereMayBeOlderMembers() throws InterruptedException {
-        port.node().become(TestPort.members(0));
-        long before = port.store().lastApplied();
-        assertThatThrownBy(() -> grant(7, 30)).hasMessageContaining("Upgrade the other members");
-        assertThatThrownBy(() -> revoke(7)).hasMessageContaining("Upgrade the other members");
-        renew(7);
-        assertThat(renewed.end()).startsWith("UNAVAILABLE").contains("Upgrade the other members");
-        assertThat(port.store().lastApplied()).isEqualTo(before);
     }
 
     private LeaseGrantResponse grant(long id, long ttl) {

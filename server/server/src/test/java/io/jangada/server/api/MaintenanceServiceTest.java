@@ -167,10 +167,7 @@ class MaintenanceServiceTest {
     }
 
     @Test
-    void alarmsAreNotRaisedWhileThereMayBeOlderMembers() {
-        port.node().become(TestPort.members(0));
-        assertThatThrownBy(() -> change(AlarmAction.ACTIVATE, corrupt(1)))
-                .hasMessageContaining("UNAVAILABLE: etcdserver: alarms need a cluster in which all members run");
+    void aChangeWithoutEffectReturnsNoAlarms() {
         assertThat(change(AlarmAction.DEACTIVATE, corrupt(1))).isEmpty();
         assertThat(change(AlarmAction.ACTIVATE, AlarmMember.getDefaultInstance()))
                 .isEmpty();

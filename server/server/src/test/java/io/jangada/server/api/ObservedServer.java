@@ -25,7 +25,6 @@ import io.jangada.etcd.lock.LockProto;
 import io.jangada.etcd.rpc.RpcProto;
 import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.auth.AuthState;
-import io.jangada.server.cluster.ClusterFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,8 +99,7 @@ final class ObservedServer implements AutoCloseable {
         TreeMap<NodeId, MemberInfo> info = new TreeMap<>(voters.info());
         info.put(
                 learner,
-                MemberInfo.at("name=n3 peers=http://127.0.0.3:2380 clients=http://127.0.0.3:2379 level="
-                        + ClusterFeature.USERS.level()));
+                MemberInfo.at("name=n3 peers=http://127.0.0.3:2380 clients=http://127.0.0.3:2379"));
         port.node().become(new Membership(voters.voters(), List.of(learner), List.of(), new TreeMap<>(), info, 0x9));
         for (String line : STATE.lines()
                 .filter(line -> withUsers || !line.startsWith("Auth"))

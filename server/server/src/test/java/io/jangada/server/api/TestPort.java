@@ -16,7 +16,6 @@ import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.ReadPool;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Tokens;
-import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DamageWatch;
@@ -129,19 +128,13 @@ public final class TestPort implements AutoCloseable {
                 activity -> null);
     }
 
-    /** Returns two members in a group with this identity; 0 stands for a group that may have older members. */
+    /** Returns two members in a group with this identity. */
     static Membership members(long identity) {
-        return members(identity, ClusterFeature.USERS.level());
-    }
-
-    /** Returns two members that have announced this level. */
-    static Membership members(long identity, int level) {
         Map<NodeId, MemberInfo> info = Map.of(
                 SELF,
-                MemberInfo.at("name=n1 peers=http://10.0.0.1:2380 clients=http://10.0.0.1:2379 level=" + level),
+                MemberInfo.at("name=n1 peers=http://10.0.0.1:2380 clients=http://10.0.0.1:2379 level=5"),
                 OTHER,
-                MemberInfo.at(
-                        "name=n2 peers=http://10.0.0.2:2380 clients=http://10.0.0.2:2379,http://b:1 level=" + level));
+                MemberInfo.at("name=n2 peers=http://10.0.0.2:2380 clients=http://10.0.0.2:2379,http://b:1 level=5"));
         return new Membership(
                 List.copyOf(info.keySet()), List.of(), List.of(), new TreeMap<>(), new TreeMap<>(info), identity);
     }

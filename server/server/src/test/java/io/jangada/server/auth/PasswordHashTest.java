@@ -16,11 +16,12 @@ class PasswordHashTest {
 
     @Test
     void onlyTheSamePasswordMatches() {
-        String hash = PasswordHash.of("pässword", false);
-        assertThat(hash).startsWith("pbkdf2-sha256$5000$").isNotEqualTo(PasswordHash.of("pässword", false));
-        assertThat(PasswordHash.matches("pässword", hash)).isTrue();
-        assertThat(PasswordHash.matches("password", hash)).isFalse();
-        assertThat(PasswordHash.matches("", PasswordHash.OF_NO_PASSWORD)).isFalse();
+        String password = "pässword".repeat(9);
+        String hash = PasswordHash.of(password);
+        assertThat(hash).startsWith("pbkdf2-sha256$5000$").isNotEqualTo(PasswordHash.of(password));
+        assertThat(PasswordHash.matches(password, hash)).isTrue();
+        assertThat(PasswordHash.matches(password.replace('ä', 'a'), hash)).isFalse();
+        assertThat(PasswordHash.matches("", PasswordHash.decoyOf(hash))).isFalse();
     }
 
     @Test
@@ -54,7 +55,7 @@ class PasswordHashTest {
     @ParameterizedTest
     @CsvSource({"x,1,true", "x,71,true", "ü,35,true", "x,72,false", "ü,36,false", "x,73,false", "ü,4096,false"})
     void noNewPasswordIsTruncated(String letter, int count, boolean bcrypt) {
-        String hash = PasswordHash.of(letter.repeat(count), true);
+        String hash = PasswordHash.of(letter.repeat(count));
         assertThat(PasswordHash.isBcrypt(hash)).isEqualTo(bcrypt);
         for (int length = count - 1; length <= count + 1; length++) {
             assertThat(PasswordHash.matches(letter.repeat(length), hash)).isEqualTo(length == count);
@@ -63,7 +64,7 @@ class PasswordHashTest {
 
     @Test
     void aZeroByteDoesNotEndANewPassword() {
-        assertThat(PasswordHash.matches("ab", PasswordHash.of("ab\0ab", true))).isFalse();
+        assertThat(PasswordHash.matches("ab", PasswordHash.of("ab\0ab"))).isFalse();
     }
 
     @Test

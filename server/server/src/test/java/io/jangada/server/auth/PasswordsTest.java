@@ -25,8 +25,8 @@ class PasswordsTest {
     private static final AuthState STATE = new AuthState(
             new AuthState.Settings(true, 1, Bytes.EMPTY),
             new TreeMap<>(Map.of(
-                    "alice", new User("alice", PasswordHash.of("pw", true), 1, List.of()),
-                    "open", new User("open", PasswordHash.of("", false), 1, List.of()),
+                    "alice", new User("alice", PasswordHash.of("pw"), 1, List.of()),
+                    "open", new User("open", PasswordHash.of("\0"), 1, List.of()),
                     "robot", new User("robot", "", 1, List.of()))),
             new TreeMap<>(),
             new TreeMap<>());
@@ -83,7 +83,7 @@ class PasswordsTest {
     @ValueSource(booleans = {false, true})
     void aFailedLoginNeedsTheSameWorkForEachName(boolean bcrypt) {
         TreeMap<String, User> users = new TreeMap<>(STATE.users());
-        users.put("root", new User("root", PasswordHash.of("pw", bcrypt), 1, List.of()));
+        users.put("root", new User("root", PasswordHash.of(bcrypt ? "pw" : "x".repeat(72)), 1, List.of()));
         users.put("costly", new User("costly", "$2y$05$" + ".".repeat(53), 1, List.of()));
         AuthState state = new AuthState(STATE.settings(), users, new TreeMap<>(), new TreeMap<>());
 

@@ -89,15 +89,6 @@ class AlarmUpkeepTest {
         assertThat(store.alarms()).isEmpty();
     }
 
-    /** Such members would stop at the command. */
-    @Test
-    void noAlarmIsRaisedWhileThereMayBeOlderMembers() {
-        member.become(0, SELF, OTHER);
-        member.propose(new PutRequest(Bytes.of("a"), Bytes.wrap(new byte[11_000]), 0, false, false, false));
-        upkeep.check();
-        assertThat(store.alarms()).isEmpty();
-    }
-
     /** A leader sends its data to new members. */
     @Test
     void aCorruptMemberEndsItsWatchesAndItsLeadership() {

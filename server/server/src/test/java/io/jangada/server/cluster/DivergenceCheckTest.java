@@ -123,16 +123,6 @@ class DivergenceCheckTest {
         assertThat(hashOf(awaitMark())).isNotZero();
     }
 
-    /** Such members would stop at the command. */
-    @Test
-    void noMarkIsWrittenWhileThereMayBeOlderMembers() {
-        member.become(0, SELF, NodeId.of(2));
-        for (int i = 0; i < 100; i++) {
-            check.check();
-        }
-        assertThat(member.store().newestMark()).isNull();
-    }
-
     /** Checks until there is a new mark with the hash of this member. */
     private StateMark awaitMark() {
         StateMark before = member.store().newestMark();

@@ -92,14 +92,6 @@ class ServerErrorTest {
                 ServerError.CANNOT_DEFRAGMENT,
                 "RESOURCE_EXHAUSTED etcdserver: the disk of this member has too little free space to rewrite the store,"
                         + " or a backup keeps the data; free some space, or wait for the backup, and repeat");
-        table.put(
-                ServerError.OLD_MEMBERS,
-                "UNAVAILABLE etcdserver: leases need a cluster in which all members run this version or a newer one."
-                        + " Upgrade the other members, and repeat");
-        table.put(
-                ServerError.OLD_MEMBERS_WITHOUT_ALARMS,
-                "UNAVAILABLE etcdserver: alarms need a cluster in which all members run this version or a newer one."
-                        + " Upgrade the other members, and repeat");
         addAuthErrors(table);
         table.put(ServerError.CORRUPT, "DATA_LOSS etcdserver: corrupt cluster");
         table.put(

@@ -132,7 +132,6 @@ final class DamagedDataTest {
         }
     }
 
-    /** In the first second of a cluster, a snapshot is a copy, which survives damage to the files of the store. */
     private static void awaitSnapshotsOfFiles(RealCluster cluster, Operator operator, int leader) {
         Waiting.until(
                 "a snapshot of files on each member",

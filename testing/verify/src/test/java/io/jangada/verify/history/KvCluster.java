@@ -7,7 +7,6 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
@@ -33,7 +32,7 @@ import java.util.function.Supplier;
  * never answers, like a server that clients cannot reach.
  */
 final class KvCluster implements SimProcess.Factory, ClientTime {
-    private static final String ADDRESS = "peers=http://localhost:1 level=" + ClusterFeatures.OWN_LEVEL;
+    private static final String ADDRESS = "peers=http://localhost:1";
 
     private final PlantedBug bug;
     private final FaultPlan plan;

@@ -173,7 +173,6 @@ final class LargeSnapshot {
     }
 
     private static List<String> tables(KeyValueStore store) throws IOException {
-        store.format().useFiles();
         try (StateSnapshot held = store.snapshot().orElseThrow()) {
             return held.files().stream()
                     .map(StateFile::name)
@@ -184,7 +183,6 @@ final class LargeSnapshot {
     }
 
     private static SnapshotMeta takeFiles(KeyValueStore store, SnapshotFiles into) throws IOException {
-        store.format().useFiles();
         try (StateSnapshot held = store.snapshot().orElseThrow()) {
             SnapshotMeta meta = into.take(store.lastApplied(), GeneratedState.TERM, MEMBERS, held);
             require(meta.inFiles(), "the snapshot consists of files");
