@@ -1,5 +1,6 @@
 package io.jangada.kv.watch;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,13 +8,15 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.MemoryEngine;
-import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.WatchEvent;
+import io.jangada.kv.mvcc.IndexMemory;
+import io.jangada.kv.mvcc.IndexRoom;
+import io.jangada.kv.mvcc.Views;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,7 +29,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -107,18 +109,16 @@ class WatchesTest {
         return LongStream.rangeClosed(from, to).boxed().toList();
     }
 
-    /** The constructor of the first release, with states that change right after they were taken. */
+    /** The store changes right after the watches have taken a view of it. */
     @Test
-    void aChangeDuringAPollIsDelivered() throws ReflectiveOperationException {
+    void aChangeDuringAPollIsDelivered() {
         Deque<Runnable> afterState = new ArrayDeque<>();
-        Supplier<Snapshot> states = () -> {
-            Snapshot state = engine.snapshot();
+        Supplier<AutoCloseable> states = () -> {
+            Views views = new Views(engine, new IndexRoom(IndexMemory.ofThisProcess()), damage -> {});
             Optional.ofNullable(afterState.poll()).ifPresent(Runnable::run);
-            return state;
+            return requireNonNull(views.acquire());
         };
-        Watches own = Watches.class
-                .getConstructor(Supplier.class, Executor.class)
-                .newInstance(states, (Executor) Runnable::run);
+        Watches own = Watches.ofStore(states, Runnable::run);
         Runnable change = () -> {
             apply(put("a", 1));
             own.changed();
