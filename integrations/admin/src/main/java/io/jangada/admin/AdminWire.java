@@ -55,7 +55,7 @@ final class AdminWire {
         RESUME,
         SNAPSHOT,
         DOWNLOAD,
-        // Release 0.4.0 rejects the next two. The check comes first, so that no upload hides the rejection.
+        // The check comes first, so that no upload hides a rejection.
         CHECK_RESTORE,
         RESTORE,
         CHECK_CREATE,
@@ -70,7 +70,7 @@ final class AdminWire {
      * @param group 0 for all groups, or if the action has none
      * @param steps the steps of a change, or the voters of a new group
      * @param number the index of the membership that a change or deletion relies on, or the size of a backup; else −1
-     * @param guard release 0.4.0 neither sends nor checks it
+     * @param guard null if the call needs none
      */
     record Request(
             Action action,

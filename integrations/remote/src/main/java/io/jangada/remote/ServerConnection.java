@@ -127,14 +127,14 @@ final class ServerConnection extends Connection {
     }
 
     private void greet(FrameBody.Hello hello) {
-        int highest = server.forHost ? FrameType.IDENTITY_VERSION : FrameType.GROUP_VERSION;
+        int highest = server.forHost ? FrameType.HOST_VERSION : FrameType.GROUP_VERSION;
         GroupId named = server.groupNamed(hello.group());
-        if (hello.lowestVersion() > highest || hello.highestVersion() < FrameType.GROUP_VERSION) {
-            refuse("the server speaks at most version " + highest + " of the protocol, and the client "
+        if (!offers(hello, FrameType.GROUP_VERSION) && !offers(hello, highest)) {
+            refuse("the server speaks version " + highest + " of the protocol, and the client "
                     + hello.lowestVersion() + " to " + hello.highestVersion() + ". "
                     + (server.forHost ? "" : "A RemoteHosts needs a server from RemoteServer.forHost. ")
                     + "Update the older program");
-        } else if (named != null && hello.lowestVersion() <= FrameType.GROUP_VERSION) {
+        } else if (named != null && offers(hello, FrameType.GROUP_VERSION)) {
             greetForGroup(named);
         } else if (!hello.group().equals(server.group)) {
             refuse("the server belongs to the group \"" + server.group
@@ -143,8 +143,12 @@ final class ServerConnection extends Connection {
             refuse("the server runs the groups of a host, and the client names none of them. Use connectToHosts, or add"
                     + " the id of a group to the name, as in \"" + server.group + ".7\"");
         } else {
-            welcome(Math.min(highest, hello.highestVersion()), NodeId.NONE);
+            welcome(highest, NodeId.NONE);
         }
+    }
+
+    private static boolean offers(FrameBody.Hello hello, int version) {
+        return hello.lowestVersion() <= version && version <= hello.highestVersion();
     }
 
     private void greetForGroup(GroupId group) {
@@ -239,10 +243,11 @@ final class ServerConnection extends Connection {
             return false;
         }
         watches = true;
-        FrameBody.View known = version >= FrameType.IDENTITY_VERSION
-                ? view
-                : new FrameBody.View(view.term(), view.leader(), view.addresses());
-        send(0, version >= FrameType.HOST_VERSION ? new FrameBody.GroupView(group, service.self, known) : known);
+        send(
+                0,
+                version == FrameType.HOST_VERSION
+                        ? new FrameBody.GroupView(group, service.self, view)
+                        : new FrameBody.View(view.term(), view.leader(), view.addresses()));
         return true;
     }
 

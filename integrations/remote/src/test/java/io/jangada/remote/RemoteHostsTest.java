@@ -345,7 +345,11 @@ class RemoteHostsTest {
         assertThat(client.ask(new FrameBody.Hello(1, 9, "default"))).asString().contains("version=3");
         assertThat(group.own(new RawClient(host().address())).ask(new FrameBody.Hello(2, 2, "default")))
                 .asString()
-                .contains("version=2");
+                .contains("version 3", "2 to 2", "Update the older program");
+        assertThat(group.own(new RawClient(host().address())).ask(new FrameBody.Hello(2, 3, "default")))
+                .as("a client of 0.7.0")
+                .asString()
+                .contains("version=3");
         assertThat(client.ask(new FrameBody.Query(ReadLevel.LOCAL, new Payload(bytes("")))))
                 .isNull();
     }

@@ -28,7 +28,7 @@ public enum FailureKind {
     NULL_RESULT(6, "Null: ");
 
     final int code;
-    /** Precedes the reason. Clients before release 0.6.0 accept no further code, and see the more general kind. */
+    /** Precedes the reason. It distinguishes the kinds that share a code. */
     final String prefix;
 
     FailureKind(int code) {

@@ -4,14 +4,14 @@ import io.jangada.session.SessionCommand;
 import java.net.ProtocolException;
 
 /**
- * The frames of the client protocol. A connection has version 1 if it is for one group, and version 2 or 3 if it is for
- * all groups of a host. The greeting selects the version.
+ * The frames of the client protocol. A connection has version 1 if it is for one group, and version 3 if it is for all
+ * groups of a host. The greeting selects the version.
  *
  * <p>Each side first sends the 4 bytes "JGRC", then frames: type (1 byte), request number (8; 0 outside of requests),
  * length of the body (4), body. Numbers are big endian. A text is its length (2) and UTF-8. The client waits for
  * {@link #WELCOME} before it sends requests. Each request gets one reply, in any order.
  *
- * <p>The header, {@link #HELLO} and {@link #REFUSAL} are the same in all versions. Version 2 replaces {@link #VIEW},
+ * <p>The header, {@link #HELLO} and {@link #REFUSAL} are the same in all versions. Version 3 replaces {@link #VIEW},
  * {@link #COMMAND} and {@link #SESSION} by the frames from {@link #SELECT} on, and its {@link #WELCOME} has the node 0.
  */
 public enum FrameType {
@@ -40,8 +40,8 @@ public enum FrameType {
     /** The client asks for the views of a group (8). A host that does not run the group ignores it. */
     WATCH(12),
     /**
-     * Follows a watch and each change: group (8), its node on this host (8), then the body of a {@link #VIEW}. In
-     * version 3, the identity of the group (8) follows if it has one.
+     * Follows a watch and each change: group (8), its node on this host (8), then the body of a {@link #VIEW}. The
+     * identity of the group (8) follows if it has one.
      */
     GROUP_VIEW(13),
     /** A watched group (8) has stopped on this host. This ends the watch. */
@@ -58,10 +58,7 @@ public enum FrameType {
     public static final int GROUP_VERSION = 1;
 
     /** The version of a connection for all groups of a host. */
-    public static final int HOST_VERSION = 2;
-
-    /** The same with the identities of the groups in their views. */
-    public static final int IDENTITY_VERSION = 3;
+    public static final int HOST_VERSION = 3;
 
     static final int MAGIC = 0x4a475243;
     static final int HEADER_BYTES = 13;

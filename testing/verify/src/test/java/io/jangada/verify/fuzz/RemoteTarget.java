@@ -109,7 +109,7 @@ final class RemoteTarget implements FuzzTarget {
                 new FrameBody.Failure(FailureKind.OVERLOADED, "later"));
         GroupId group = new GroupId(7);
         byte[] ofHosts = connection(
-                new FrameBody.Hello(2, 2, "hosts"),
+                new FrameBody.Hello(3, 3, "hosts"),
                 new FrameBody.Watch(group),
                 new FrameBody.Select(group),
                 new FrameBody.GroupCommand(9, new FrameBody.Command(1_000, new Payload(SessionCommand.open(1)))),
