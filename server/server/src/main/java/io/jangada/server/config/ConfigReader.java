@@ -106,7 +106,6 @@ public final class ConfigReader {
                 advertisedPeer,
                 new ServerConfig.StartMode(atFirstStart(dataDir, this::joins, () -> false), moved),
                 initial.members(),
-                given(Setting.JOIN) ? urls(Setting.JOIN, ConfigReader::joinUrl) : List.of(),
                 text(Setting.INITIAL_CLUSTER_TOKEN),
                 timing(),
                 limits(dataDir),
@@ -146,15 +145,6 @@ public final class ConfigReader {
             LOG.warn("ignoring a setting that counts only at the first start: {}", e.getMessage());
             return byDefault.get();
         }
-    }
-
-    private static HttpUrl joinUrl(String text) {
-        HttpUrl url = HttpUrl.parseInput(text);
-        if (url.isSocket()) {
-            throw new IllegalArgumentException(
-                    "it cannot be a Unix socket. Use --initial-cluster with --initial-cluster-state existing");
-        }
-        return url;
     }
 
     private @Nullable Path walDir(Path dataDir) {

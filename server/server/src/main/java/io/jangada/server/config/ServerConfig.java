@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param listenPeerUrls the addresses at which it listens for other members
  * @param advertisePeerUrl the address at which other members connect
  * @param members the first members of the cluster, including this one; or the members that a new one asks
- * @param join client URLs of running members, which provide the membership
  * @param history the history that automatic compaction keeps
  */
 public record ServerConfig(
@@ -26,7 +25,6 @@ public record ServerConfig(
         HttpUrl advertisePeerUrl,
         StartMode mode,
         List<InitialMember> members,
-        List<HttpUrl> join,
         String clusterToken,
         Timing timing,
         ServerLimits limits,

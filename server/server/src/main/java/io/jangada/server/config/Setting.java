@@ -33,11 +33,7 @@ public enum Setting {
             "new|existing",
             "new; existing with --join",
             "Start a new cluster, or join a running one. Used only with an empty data folder."),
-    JOIN(
-            "join",
-            "URLS",
-            "none",
-            "Client URLs of running members. A new member asks them if they are too old to answer on peer URLs."),
+    JOIN("join", "URLS", "none", "Deprecated; any value means --initial-cluster-state existing."),
     MEMBERS_MOVED(
             "members-moved", "true|false", "false", "Whether --initial-cluster has new addresses of the members."),
     INITIAL_CLUSTER_TOKEN(

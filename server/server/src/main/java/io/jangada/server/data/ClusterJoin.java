@@ -1,20 +1,12 @@
 package io.jangada.server.data;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.etcd.rpc.MemberListRequest;
-import io.jangada.etcd.rpc.MemberListResponse;
-import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.ServerEndpoint;
-import io.jangada.server.client.ServerTrust;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.InitialMember;
-import io.jangada.server.config.SecuritySettings;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.transport.MemberLookup;
@@ -30,14 +22,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the identity of a new member from its running cluster: from the peer URLs in {@code initial-cluster}, or from
- * the client URLs in {@code join}. The member is the one with the peer URL of this server.
+ * Gets the identity of a new member from its running cluster, at the peer URLs in {@code initial-cluster}. The member
+ * is the one with the peer URL of this server.
  *
  * <p>A server with an empty folder must not get the identity of a member that has run, because that member's votes and
  * entries are lost.
  */
 final class ClusterJoin {
-    private static final Duration ASK_LIMIT = Duration.ofSeconds(6);
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -64,22 +55,18 @@ final class ClusterJoin {
                 .filter(member -> !member.name().equals(config.name()))
                 .map(InitialMember::peerUrl)
                 .toList();
-        if (peers.isEmpty() && config.join().isEmpty()) {
+        if (peers.isEmpty()) {
             throw new StartException("member '" + config.name()
-                    + "' cannot join the cluster (--initial-cluster-state existing) without addresses of its members."
+                    + "' cannot join the cluster (--initial-cluster-state existing) without peer URLs of its members."
                     + " List them in --initial-cluster, as 'member add' prints it");
         }
-        Identity identity = askClientPorts();
-        if (identity == null) {
-            identity = askPeerPorts(peers);
-        }
+        Identity identity = askPeerPorts(peers);
         if (identity == null) {
             throw StartException.passing("cannot join the cluster: no member has answered ("
                     + problems.entrySet().stream()
                             .map(problem -> problem.getKey() + ": " + problem.getValue())
                             .collect(Collectors.joining("; "))
-                    + "). Set peer URLs of running members that have a leader in --initial-cluster. Members of an"
-                    + " older version need their client URLs in --join");
+                    + "). Set peer URLs of running members that have a leader in --initial-cluster");
         }
         return identity;
     }
@@ -116,50 +103,6 @@ final class ClusterJoin {
                                 || !member.clientUrls().isEmpty(),
                         membership.isVoter(member.id())))
                 .toList();
-    }
-
-    private @Nullable Identity askClientPorts() {
-        ServerTrust trust = config.join().stream().anyMatch(HttpUrl::secure) ? trust(config.security()) : null;
-        for (HttpUrl url : config.join()) {
-            try {
-                MemberListResponse list = ServerEndpoint.parse(url.toString(), trust, ASK_LIMIT)
-                        .cluster()
-                        .memberList(MemberListRequest.newBuilder()
-                                .setLinearizable(true)
-                                .build());
-                return findSelf(new ClusterId(list.getHeader().getClusterId()), listed(list));
-            } catch (StatusRuntimeException e) {
-                problems.put(url, explain(e));
-            }
-        }
-        return null;
-    }
-
-    private static List<Listed> listed(MemberListResponse list) {
-        return list.getMembersList().stream()
-                .map(member -> new Listed(
-                        NodeId.of(member.getID()),
-                        member.getName(),
-                        member.getPeerURLsList().stream().map(HttpUrl::parse).toList(),
-                        member.getClientURLsCount() > 0,
-                        !member.getIsLearner()))
-                .toList();
-    }
-
-    private static ServerTrust trust(SecuritySettings security) {
-        try {
-            return ServerTrust.ofMember(security);
-        } catch (IOException e) {
-            throw new StartException("cannot join the cluster: " + e.getMessage(), e);
-        }
-    }
-
-    private static String explain(StatusRuntimeException e) {
-        if (CallProblem.neverSent(e)) {
-            return CallProblem.unreachable(e);
-        }
-        Status status = e.getStatus();
-        return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
     }
 
     private Identity findSelf(ClusterId cluster, List<Listed> members) {

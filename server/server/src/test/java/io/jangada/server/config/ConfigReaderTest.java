@@ -143,7 +143,6 @@ class ConfigReaderTest {
                 "http://d:3");
         ServerConfig config = read(null, flags, Map.of());
         assertThat(config.joins()).isTrue();
-        assertThat(config.join()).containsExactly(new HttpUrl("a", 1), new HttpUrl("b", 2));
         assertThat(config.advertisePeerUrl()).isEqualTo(new HttpUrl("d", 4));
         assertThat(config.advertiseClientUrls()).containsExactly(new HttpUrl("d", 3));
     }
@@ -161,7 +160,6 @@ class ConfigReaderTest {
                 "existing");
         ServerConfig config = read(null, flags, Map.of());
         assertThat(config.joins()).isTrue();
-        assertThat(config.join()).isEmpty();
         assertThat(config.advertisePeerUrl()).isEqualTo(new HttpUrl("127.0.0.1", 1003));
     }
 
@@ -263,7 +261,6 @@ class ConfigReaderTest {
             TLS_MIN_VERSION    | TLS1.1                    | it must be one of TLS1.2, TLS1.3
             LISTEN_CLIENT_URLS | http://127.0.0.1:99999    | is not a URL
             LISTEN_PEER_URLS   | http://a:1,https://b:2    | it mixes http:// and https://
-            JOIN               | unix://clients            | cannot be a Unix socket
             LISTEN_CLIENT_URLS | unix://                   | has no path
             LISTEN_METRICS_URLS | http://127.0.0.1:2379    | is already in --listen-client-urls
             LISTEN_METRICS_URLS | https://127.0.0.1:2381   | needs a certificate
@@ -277,7 +274,6 @@ class ConfigReaderTest {
             ELECTION_TIMEOUT   | 60                        | it does not match --heartbeat-interval
             MAX_REQUEST_BYTES  | 99999999                  | it must be from 1024 to 33554432
             INITIAL_CLUSTER_STATE | old                    | it must be 'new' or 'existing'
-            JOIN               | a:1                       | is not a URL
             SNAPSHOT_COUNT     | 1                         | it must be from 10 to 1000000000
             AUTO_COMPACTION_MODE           | daily         | it must be 'periodic' or 'revision'
             AUTO_COMPACTION_RETENTION      | -1            | it must be a time such as 500ms, 5s, 10m or 1h30m

@@ -139,7 +139,7 @@ final class LeastMemoryTest {
                 TreeRemoval.remove(folder.resolve("n" + victim));
                 awaitCommand(others, "member", "remove", "n" + victim);
                 awaitCommand(others, "member", "add", "n" + victim, "--peer-url", peerUrl(victim));
-                start(victim, "--join=http://" + endpoints.get(others.get(0)));
+                start(victim, "--initial-cluster=" + cluster(), "--initial-cluster-state=existing");
             }
         }
     }
@@ -179,15 +179,15 @@ final class LeastMemoryTest {
         awaitHealth(members);
     }
 
-    private void start(int member, String membership) {
+    private void start(int member, String... membership) {
         List<String> command = new ArrayList<>(StartScript.command(
                 "server",
                 "--name=n" + member,
                 "--data-dir=" + folder.resolve("n" + member),
                 "--listen-client-urls=http://" + endpoints.get(member),
                 "--listen-peer-urls=" + peerUrl(member),
-                "--election-timeout=1000",
-                membership));
+                "--election-timeout=1000"));
+        command.addAll(List.of(membership));
         command.addAll(snapshotFlags);
         Path log = folder.resolve("n" + member + ".log");
         String options = Boolean.getBoolean("jangada.long") ? "" : "-XX:TieredStopAtLevel=1";

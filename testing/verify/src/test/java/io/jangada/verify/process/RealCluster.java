@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * A cluster of Jangada server processes, with real sockets on loopback and real files.
@@ -96,15 +95,14 @@ public final class RealCluster implements KvTarget {
         List<Integer> peerPorts = ports.subList(size + spares, ports.size());
         List<String> peerUrls = peerPorts.stream().map(RealCluster::url).toList();
         List<ServerNode> nodes = new ArrayList<>();
-        String join = ports.subList(0, size).stream().map(RealCluster::url).collect(Collectors.joining(","));
         for (int self = 0; self < size + spares; self++) {
             List<String> all = new ArrayList<>(flags);
             all.addAll(flagsOf(self, folder, ports.get(self), peerPorts.get(self), peerUrls.get(self)));
+            all.addAll(List.of("--initial-cluster", members(peerUrls.subList(0, Math.max(size, self + 1)))));
             if (self < size) {
-                all.addAll(List.of("--initial-cluster", members(peerUrls.subList(0, size))));
                 preparation.accept(List.copyOf(all));
             } else {
-                all.addAll(List.of("--join", join));
+                all.add("--initial-cluster-state=existing");
             }
             nodes.add(new ServerNode(nameOf(self), "127.0.0.1:" + ports.get(self), folder, List.of(), all));
         }
