@@ -155,7 +155,7 @@ final class ArchiveFaultsTest {
         return requireNonNull(MetricsProbe.read(node.endpoint()).get(name));
     }
 
-    private static void awaitArchived(RealCluster cluster, long revision) {
+    static void awaitArchived(RealCluster cluster, long revision) {
         Waiting.until(
                 "revision " + revision + " is in the archive",
                 LIMIT,

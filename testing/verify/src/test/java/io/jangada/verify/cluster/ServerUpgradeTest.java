@@ -6,6 +6,7 @@ import io.jangada.server.config.ProductVersion;
 import io.jangada.testkit.history.HistoryRecorder;
 import io.jangada.testkit.history.VersionedRegisterModel.Answer;
 import io.jangada.testkit.history.VersionedRegisterModel.Op;
+import io.jangada.testkit.history.VersionedRegisterModel.Put;
 import io.jangada.verify.process.MemberChannels;
 import io.jangada.verify.process.RealCluster;
 import io.jangada.verify.process.Release;
@@ -16,115 +17,129 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Follows docs/upgrading.md with real builds of the earlier releases, under load. */
-@Tag("release")
-@Timeout(3_600)
+/** Follows docs/upgrading.md with real servers of the last release, under load. */
+@Tag("slow")
+@Timeout(2_400)
 final class ServerUpgradeTest {
     private static final int CLIENTS = 12;
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    /** A stopped member misses more entries than the others keep, so it needs a snapshot of another release. */
-    private static final List<String> SMALL_LOG = List.of("--snapshot-count", "40", "--snapshot-catchup-entries", "5");
+    private static final List<String> SMALL_LOG = List.of("--snapshot-count=30", "--snapshot-catchup-entries=5");
 
-    private static final int MISSED_CHANGES = 100;
+    private final Release old = Release.last();
+    private final HistoryRecorder<Op, Answer> recorder = new HistoryRecorder<>(System::nanoTime);
+    private int restarts;
 
-    @ParameterizedTest
-    @MethodSource("io.jangada.verify.process.Release#selected")
-    void aClusterUpgradesMemberByMemberAndGoesBack(Release old, @TempDir Path folder) throws IOException {
-        HistoryRecorder<Op, Answer> recorder = new HistoryRecorder<>(System::nanoTime);
-        try (RealCluster cluster = RealCluster.start(old, 3, folder, SMALL_LOG);
+    @Test
+    void aClusterUpgradesMemberByMemberAndGoesBack(@TempDir Path folder) throws IOException {
+        String backup = folder.resolve("backup").toString();
+        try (RealCluster cluster = RealCluster.start(old, 3, folder, SMALL_LOG, unused -> {});
                 MemberChannels channels = new MemberChannels(cluster.endpoints());
                 Workload load = Workload.start(channels, recorder, CLIENTS, Duration.ofSeconds(3))) {
-            Restarts restarts = new Restarts(cluster, channels, load);
-            restarts.upgrade(0, 1);
-            // Each version leads the other.
-            restarts.lead(0);
-            restarts.goBack(old, 1);
-            restarts.lead(2);
-            restarts.goBack(old, 0);
-            restarts.upgrade(0, 1, 2);
-            if (old.readsCurrentFolders()) {
-                restarts.goBack(old, 0, 1, 2);
-                restarts.upgrade(0, 1, 2);
-            }
-            load.stop();
+            Operator operator = new Operator(cluster, channels);
+            operator.put(0, "saved", "before the upgrade");
+            String endpoint = "--endpoints=" + cluster.endpoints().get(0);
+            old.jangada(List.of("snapshot", "save", backup, endpoint, "--timeout=60000"));
+            operator.put(0, "saved", "too late");
 
-            assertThat(new Operator(cluster, channels).run("status").lines())
+            Restarts members = new Restarts(cluster, channels, operator, load);
+            // Only old members run while n1 is stopped, so an old one leads and sends the snapshot.
+            members.restart(null, 0, 1);
+            // Likewise, an upgraded member leads and sends the snapshot here. The stopped member keeps the way back.
+            members.restart(old, 2, 1, 0);
+            members.restart(null, 0, 1, 2);
+            assertThat(operator.run("status").lines())
                     .filteredOn(line -> line.contains(" " + ProductVersion.CURRENT.number() + " "))
                     .hasSize(3);
-            Verdict.readEverything(channels, recorder, CLIENTS, restarts.count + 1);
-            Verdict.judge(recorder);
+            // The members store entries and snapshots after all are upgraded.
+            members.awaitCompaction(List.of(0, 1, 2));
+            load.stop();
+            Verdict.readEverything(channels, recorder, CLIENTS, restarts + 1);
             Verdict.stopAndCompare(cluster);
+
+            cluster.nodes().forEach(node -> node.use(old));
+            if (Release.opensOrLeavesUnchanged(
+                    IntStream.range(0, 3).mapToObj(cluster::dataOf).toList(),
+                    () -> cluster.nodes().forEach(ServerNode::start),
+                    () -> cluster.nodes().stream().allMatch(ServerNode::isServing),
+                    () -> cluster.nodes().stream().noneMatch(ServerNode::isRunning),
+                    cluster::logs)) {
+                try (MemberChannels reopened = new MemberChannels(cluster.endpoints())) {
+                    Verdict.readEverything(reopened, recorder, CLIENTS, restarts + 1);
+                }
+            }
+            Verdict.judge(recorder);
+        }
+        requireRestore(backup, Files.createDirectory(folder.resolve("restored")));
+    }
+
+    private void requireRestore(String backup, Path folder) {
+        Consumer<List<String>> restore = flags -> old.jangada(Stream.concat(Stream.of("snapshot", "restore", backup), flags.stream()).toList());
+        try (RealCluster cluster = RealCluster.start(old, 3, folder, List.of(), restore);
+                MemberChannels channels = new MemberChannels(cluster.endpoints())) {
+            Operator operator = new Operator(cluster, channels);
+            for (int member = 0; member < 3; member++) {
+                assertThat(operator.get(member, "saved")).isEqualTo("before the upgrade");
+            }
         }
     }
 
-    private static final class Restarts {
+    private final class Restarts {
         private final RealCluster cluster;
         private final MemberChannels channels;
+        private final Operator operator;
         private final Workload load;
-        private int count;
 
-        Restarts(RealCluster cluster, MemberChannels channels, Workload load) {
+        Restarts(RealCluster cluster, MemberChannels channels, Operator operator, Workload load) {
             this.cluster = cluster;
             this.channels = channels;
+            this.operator = operator;
             this.load = load;
         }
 
-        void upgrade(int... members) {
+        /** Restarts the members in turn with a release, or with this build if it is null. Each needs a snapshot. */
+        void restart(@Nullable Release release, int... members) {
             for (int member : members) {
-                stop(member).useThisBuild();
-                start(member);
+                ServerNode node = cluster.nodes().get(member);
+                assertThat(node.stop(LIMIT)).as(node.log()).isZero();
+                load.beginRound(++restarts);
+                awaitCompaction(List.of((member + 1) % 3, (member + 2) % 3));
+                node.use(release);
+                node.start();
+                Waiting.until(node.name() + " serves", LIMIT, node::isServing, cluster::logs);
+                channels.connectAgain(member);
+                IntStream.range(0, 3).forEach(this::putThrough);
+                assertThat(cluster.nodes()).noneMatch(each -> each.log().contains(Release.UNREADABLE_MESSAGE));
             }
         }
 
-        void goBack(Release old, int... members) throws IOException {
+        /** Waits until the members have compacted all entries that they have now, and the next one. */
+        void awaitCompaction(List<Integer> members) {
+            long last = members.stream()
+                    .mapToLong(member -> channels.state(member, LIMIT).getLastIndex())
+                    .max()
+                    .orElseThrow();
             for (int member : members) {
-                stop(member).use(old);
-                if (!old.readsCurrentFolders()) {
-                    Files.move(cluster.storeOf(member), cluster.dataOf(member).resolveSibling("kv-" + count));
-                }
-                start(member);
+                operator.await("a compaction", member, state -> state.getFirstIndex() > last + 1);
             }
         }
 
-        void lead(int member) {
-            if (cluster.awaitLeader(channels, LIMIT) != member) {
-                Operator operator = new Operator(cluster, channels);
-                operator.run("transfer", operator.nameOf(member));
-            }
-        }
-
-        private ServerNode stop(int member) {
-            ServerNode node = cluster.nodes().get(member);
-            assertThat(node.stop(LIMIT)).as(node.log()).isZero();
-            load.beginRound(++count);
-            long enough = load.acknowledgedChanges() + MISSED_CHANGES;
+        private void putThrough(int member) {
+            RecordingClient client = new RecordingClient(CLIENTS, channels, recorder, LIMIT);
             Waiting.until(
-                    "changes without " + node.name(),
+                    "a put through " + operator.nameOf(member),
                     LIMIT,
-                    () -> readsItsPeers() && load.acknowledgedChanges() >= enough,
+                    () -> client.ask(member, new Put(Workload.key(restarts, member), "at " + System.nanoTime()))
+                            .isPresent(),
                     cluster::logs);
-            return node;
-        }
-
-        private void start(int member) {
-            ServerNode node = cluster.nodes().get(member);
-            node.start();
-            Waiting.until(node.name() + " serves", LIMIT, () -> readsItsPeers() && node.isServing(), cluster::logs);
-            channels.connectAgain(member);
-        }
-
-        /** Returns true, or fails if a member has received a message that it cannot read. */
-        private boolean readsItsPeers() {
-            assertThat(cluster.nodes())
-                    .flatMap(node -> node.log().lines().toList())
-                    .noneMatch(line -> line.contains(Release.UNREADABLE_MESSAGE));
-            return true;
         }
     }
 }

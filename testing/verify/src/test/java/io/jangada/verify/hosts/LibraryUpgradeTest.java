@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,21 +25,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Follows docs/upgrading.md with hosts and single nodes, under load. The program is compiled against a real build of an
- * earlier release, and then runs with that release and with this build.
- */
-@Tag("release")
-@Timeout(3_600)
+/** Follows docs/upgrading.md with hosts and single nodes of the last release, under load. */
+@Tag("slow")
+@Timeout(2_400)
 final class LibraryUpgradeTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final int MISSED_NUMBERS = 30;
+    private static final int MISSED_NUMBERS = 10;
+    private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final String CURRENT =
             ServerCommand.classPath().stream().map(Path::toString).collect(Collectors.joining(":"));
 
+    private final String old = Release.last().classPath();
     private final Path folder;
     private final List<String> addresses = FreePorts.addresses(3);
     private final List<InteractiveProcess> starts = new ArrayList<>();
@@ -56,44 +53,50 @@ final class LibraryUpgradeTest {
         starts.forEach(InteractiveProcess::close);
     }
 
-    static Stream<Arguments> upgrades() {
-        // The program needs hosts, which 0.1.0 lacks.
-        return Release.selected().stream()
-                .filter(old -> old != Release.V0_1_0)
-                .flatMap(old -> Stream.of(
-                        Arguments.of(old, "host", old.readsCurrentFolders()), Arguments.of(old, "node", true)));
-    }
-
     @ParameterizedTest
-    @MethodSource("upgrades")
-    void aGroupUpgradesMemberByMember(Release old, String kindOfMember, boolean canGoBack) throws IOException {
+    @CsvSource({"node, 1", "host, " + SequenceProgram.GROUPS_OF_A_HOST})
+    void aGroupUpgradesMemberByMemberAndGoesBack(String kindOfMember, int groups) throws IOException {
         kind = kindOfMember;
-        compileAgainst(old);
-        for (int id = 1; id <= 3; id++) {
-            start(id, old.classPath());
-        }
+        String oldProgram = compile();
+        startAll(oldProgram, folder);
         awaitNumbers(1);
-        restart(CURRENT, 1, 2);
-        if (canGoBack) {
-            restart(old.classPath(), 1, 2);
-            restart(CURRENT, 1, 2, 3);
-            restart(old.classPath(), 1, 2, 3);
-        } else {
-            stop(1);
-            ChildProcess.Finished refusal = ChildProcess.run(command(1, old.classPath()), folder, "close\n", LIMIT);
-            assertThat(refusal.exitCode()).as(refusal.output()).isNotZero();
-            assertThat(refusal.output()).contains("version");
-            start(1, CURRENT);
-        }
-        restart(CURRENT, 3, 2, 1);
+        int saved = acknowledged(starts.get(0));
+        order(starts.get(0), "export");
+
+        // Only old members run while member 1 is stopped, so old ones lead and send the snapshots.
+        restart(CURRENT, groups, 1, 2);
+        // Likewise, upgraded members lead and send the snapshots here. The stopped member keeps the way back.
+        restart(oldProgram, groups, 3, 2, 1);
+        restart(CURRENT, groups, 1, 2, 3);
+        // The members store entries and snapshots after all are upgraded.
+        running.values().forEach(process -> order(process, "snapshot"));
         requireAllAcknowledgedNumbers();
+        IDS.forEach(this::stop);
+
+        if (Release.opensOrLeavesUnchanged(
+                IDS.stream().map(id -> folder.resolve("data-" + id)).toList(),
+                () -> startAll(oldProgram, folder),
+                () -> running.values().stream().allMatch(process -> acknowledged(process) > 0),
+                () -> running.values().stream().noneMatch(InteractiveProcess::isAlive),
+                this::logs)) {
+            requireAllAcknowledgedNumbers();
+        }
+        killAll();
+
+        startAll(oldProgram, folder.resolve("restored"));
+        awaitNumbers(1);
+        assertThat(state()).hasSize(groups).allSatisfy(last -> {
+            assertThat(last[0]).isGreaterThanOrEqualTo(saved);
+            assertThat(last[IDS.size()]).as("numbers after the backup").isZero();
+        });
     }
 
-    private void compileAgainst(Release release) throws IOException {
+    /** Compiles the program with the last release, and returns its class path. */
+    private String compile() throws IOException {
         Path source = SourceTree.files("SequenceProgram.java").get(0);
         String javac = Path.of(ServerCommand.java()).resolveSibling("javac").toString();
         ChildProcess.Finished compiler = ChildProcess.run(
-                List.of(javac, "-proc:none", "-cp", release.classPath(), "-d", "program", source.toString()),
+                List.of(javac, "-proc:none", "-cp", old, "-d", "program", source.toString()),
                 folder,
                 "",
                 LIMIT);
@@ -106,20 +109,29 @@ final class LibraryUpgradeTest {
                   <root level="INFO"><appender-ref ref="out"/></root>
                 </configuration>
                 """);
+        return folder.resolve("program") + ":" + old;
     }
 
-    private List<String> command(int id, String classPath) {
-        List<String> command = new ArrayList<>(List.of(ServerCommand.java(), "-Xmx256m", ServerCommand.SHORT_RUN));
-        command.addAll(List.of("-Dlogback.configurationFile=logback.xml", "-cp", "program:" + classPath));
+    private void startAll(String classPath, Path place) {
+        IDS.forEach(id -> start(id, classPath, place));
+    }
+
+    private void start(int id, String classPath, Path place) {
+        List<String> command = new ArrayList<>(List.of(ServerCommand.java(), "-Xmx256m", "-XX:+UseSerialGC", ServerCommand.SHORT_RUN));
+        command.addAll(List.of("-Dlogback.configurationFile=" + folder.resolve("logback.xml"), "-cp", classPath));
         command.addAll(List.of(SequenceProgram.class.getName(), kind, "" + id, "" + starts.size()));
         command.addAll(addresses);
-        return command;
-    }
-
-    private void start(int id, String classPath) {
-        InteractiveProcess process = InteractiveProcess.start(command(id, classPath), folder, starts.size() + ".log");
+        InteractiveProcess process = InteractiveProcess.start(command, place, starts.size() + ".log");
         starts.add(process);
         running.put(id, process);
+    }
+
+    /** Sends a command, and returns the response without its first word. */
+    private static String order(InteractiveProcess process, String command) {
+        String response = command + " (done|\\[.*)";
+        int earlier = process.lines(response).size();
+        process.say(command);
+        return process.awaitLine(earlier, response, LIMIT).substring(command.length() + 1);
     }
 
     private void stop(int id) {
@@ -128,12 +140,18 @@ final class LibraryUpgradeTest {
         assertThat(process.awaitExit(LIMIT)).as(this::logs).isZero();
     }
 
-    private void restart(String classPath, int... ids) {
+    /** Restarts the members in turn with a class path. Each needs a snapshot of every group. */
+    private void restart(String classPath, int groups, int... ids) {
         for (int id : ids) {
             stop(id);
             awaitNumbers(MISSED_NUMBERS);
-            start(id, classPath);
+            running.values().forEach(process -> order(process, "snapshot"));
+            String senders = running.values().stream().map(process -> "" + starts.indexOf(process)).collect(Collectors.joining("|"));
+            start(id, classPath, folder);
             awaitNumbers(MISSED_NUMBERS);
+            for (int group = 0; group < groups; group++) {
+                starts.get(starts.size() - 1).awaitLine(0, "group " + group + " restored from start (" + senders + ")", LIMIT);
+            }
         }
     }
 
@@ -153,29 +171,23 @@ final class LibraryUpgradeTest {
     }
 
     private void requireAllAcknowledgedNumbers() {
-        for (int round = 0; round < 2; round++) {
-            for (InteractiveProcess process : running.values()) {
-                process.say("state");
-                process.awaitLine(round, "state .*", LIMIT);
-            }
-        }
-        long[] acknowledged = new long[SequenceProgram.MAX_STARTS];
-        for (int start = 0; start < starts.size(); start++) {
-            acknowledged[start] = acknowledged(starts.get(start));
-        }
-        List<String> states = running.values().stream()
-                .map(process -> process.awaitLine(1, "state .*", LIMIT))
-                .distinct()
-                .toList();
-        assertThat(states).hasSize(1);
-        for (String group : states.get(0).replaceAll("state \\[\\[|]]", "").split("], \\[")) {
-            long[] last =
-                    Arrays.stream(group.split(", ")).mapToLong(Long::parseLong).toArray();
-            for (int start = 0; start < last.length; start++) {
+        for (long[] last : state()) {
+            for (int start = 0; start < starts.size(); start++) {
+                long known = acknowledged(starts.get(start));
                 // The outcome of the last command of a start is unknown.
-                assertThat(last[start]).as("start %d", start).isBetween(acknowledged[start], acknowledged[start] + 1);
+                assertThat(last[start]).as("start %d", start).isBetween(known, known + 1);
             }
         }
+    }
+
+    /** Stops the load, and returns for each group the last number of each start. All members must agree. */
+    private List<long[]> state() {
+        running.values().forEach(process -> order(process, "state"));
+        List<String> states = running.values().stream().map(process -> order(process, "state")).distinct().toList();
+        assertThat(states).hasSize(1);
+        return Stream.of(states.get(0).replaceAll("\\[\\[|]]", "").split("], \\["))
+                .map(group -> Stream.of(group.split(", ")).mapToLong(Long::parseLong).toArray())
+                .toList();
     }
 
     private String logs() {

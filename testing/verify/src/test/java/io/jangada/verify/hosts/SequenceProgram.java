@@ -8,12 +8,14 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.SnapshotPolicy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,37 +28,50 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * A program that uses only the API of release 0.2.0. It proposes the numbers 1, 2, 3 and so on to each of its groups,
- * and prints each number that all groups have acknowledged.
+ * A program that compiles with the last release and with this build. It proposes the numbers 1, 2, 3 and so on to each
+ * of its groups, and prints each number that all groups have acknowledged.
  *
  * <p>The arguments are {@code host} or {@code node}, the id of this member, a number that identifies this start, and
- * the addresses of all members. The first line of the input stops the proposals, each further line prints the state of
- * all groups, and the line {@code close} ends the program.
+ * the addresses of all members. The input has one command in each line, and each response starts with that command:
+ *
+ * <ul>
+ *   <li>{@code snapshot} takes a snapshot of each group.
+ *   <li>{@code export} saves backups in the folder {@code restored}. A program that runs there starts from them.
+ *   <li>{@code state} stops the proposals, and prints the state of all groups.
+ *   <li>{@code close} ends the program.
+ * </ul>
  */
 public final class SequenceProgram {
     static final int MAX_STARTS = 32;
-
-    private static final int GROUPS_OF_A_HOST = 6;
+    static final int GROUPS_OF_A_HOST = 6;
 
     private final List<RaftNode<Long>> nodes = new ArrayList<>();
     private final List<Sequences> states = new ArrayList<>();
+    private final int start;
     private volatile boolean stopped;
 
-    private SequenceProgram() {}
+    private SequenceProgram(int start) {
+        this.start = start;
+    }
 
     public static void main(String[] args) throws Exception {
         int self = Integer.parseInt(args[1]);
         List<String> addresses = List.of(args).subList(3, args.length);
-        SequenceProgram program = new SequenceProgram();
+        SequenceProgram program = new SequenceProgram(Integer.parseInt(args[2]));
         AutoCloseable member = args[0].equals("host") ? program.host(self, addresses) : program.node(self, addresses);
-        Thread writer = new Thread(() -> program.propose(Integer.parseInt(args[2])));
+        Thread writer = new Thread(program::propose);
         writer.setDaemon(true);
         writer.start();
         Scanner in = new Scanner(System.in, StandardCharsets.UTF_8);
-        while (!in.nextLine().equals("close")) {
-            program.stopped = true;
-            writer.join();
-            System.out.println("state " + program.read());
+        for (String line = in.nextLine(); !line.equals("close"); line = in.nextLine()) {
+            if (line.equals("state")) {
+                program.stopped = true;
+                writer.join();
+                System.out.println("state " + program.read());
+            } else {
+                program.takeSnapshots(line.equals("export"));
+                System.out.println(line + " done");
+            }
         }
         member.close();
     }
@@ -67,14 +82,14 @@ public final class SequenceProgram {
                 .directory(Path.of("data-" + self))
                 .start();
         for (int group = 1; group <= GROUPS_OF_A_HOST; group++) {
-            Sequences state = new Sequences();
+            Sequences state = new Sequences(nodes.size(), start);
             start(host.group(new GroupId(group), state), state, self, addresses);
         }
         return host;
     }
 
     private RaftNode<Long> node(int self, List<String> addresses) throws IOException {
-        Sequences state = new Sequences();
+        Sequences state = new Sequences(nodes.size(), start);
         Jangada<Long> builder = Jangada.builder(state)
                 .self(NodeId.of(self), addresses.get(self - 1))
                 .directory(Path.of("data-" + self));
@@ -90,11 +105,25 @@ public final class SequenceProgram {
             }
         }
         builder.snapshots(new SnapshotPolicy(20, 1 << 20)).snapshotLimits(new SnapshotLimits(5, 1 << 20, 100 << 20));
-        nodes.add(builder.start());
+        Path backup = Path.of("backup-" + nodes.size());
+        nodes.add((Files.exists(backup) ? builder.initialState(backup) : builder).start());
         states.add(state);
     }
 
-    private void propose(int start) {
+    private void takeSnapshots(boolean export) throws IOException {
+        for (int group = 0; group < nodes.size(); group++) {
+            RaftNode<Long> node = nodes.get(group);
+            repeat(node::readBarrier);
+            SnapshotMeta taken = repeat(node::takeSnapshot);
+            if (export) {
+                try (InputStream snapshot = node.exportSnapshot(taken)) {
+                    Files.copy(snapshot, Files.createDirectories(Path.of("restored")).resolve("backup-" + group));
+                }
+            }
+        }
+    }
+
+    private void propose() {
         for (long number = 1; !stopped; number++) {
             byte[] command =
                     ByteBuffer.allocate(12).putInt(start).putLong(number).array();
@@ -132,6 +161,14 @@ public final class SequenceProgram {
     /** The last number of each start. It accepts only the next one, so it ignores a repetition and shows a loss. */
     private static final class Sequences implements StateMachine<Long> {
         private final long[] last = new long[MAX_STARTS];
+        private final int group;
+        /** Each snapshot names the start that took it. */
+        private final int ownStart;
+
+        Sequences(int group, int ownStart) {
+            this.group = group;
+            this.ownStart = ownStart;
+        }
 
         @Override
         public Long apply(long index, long term, byte[] command) {
@@ -150,6 +187,7 @@ public final class SequenceProgram {
             return Optional.of(new StateSnapshot() {
                 @Override
                 public void writeTo(OutputStream out) throws IOException {
+                    out.write(ownStart);
                     out.write(bytes.array());
                 }
 
@@ -160,6 +198,7 @@ public final class SequenceProgram {
 
         @Override
         public void restore(long index, long term, InputStream state) throws IOException {
+            System.out.println("group " + group + " restored from start " + state.read());
             ByteBuffer.wrap(state.readAllBytes()).asLongBuffer().get(last);
         }
     }

@@ -43,6 +43,10 @@ public final class InteractiveProcess implements AutoCloseable {
         return process.log().lines().filter(line -> line.matches(pattern)).toList();
     }
 
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
     public int awaitExit(Duration limit) {
         return process.awaitExit(limit);
     }

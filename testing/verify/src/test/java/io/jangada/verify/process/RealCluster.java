@@ -71,9 +71,15 @@ public final class RealCluster implements KvTarget {
         return cluster.started();
     }
 
-    /** Starts a cluster of an earlier release. */
-    public static RealCluster start(Release release, int size, Path folder, List<String> flags) {
-        RealCluster cluster = create(size, 0, folder, flags, unused -> {});
+    /** Returns a cluster whose nodes the caller starts. */
+    public static RealCluster unstarted(int size, Path folder, List<String> flags) {
+        return create(size, 0, folder, flags, unused -> {});
+    }
+
+    /** Starts a {@linkplain #startPrepared prepared} cluster of an earlier release. */
+    public static RealCluster start(
+            Release release, int size, Path folder, List<String> flags, Consumer<List<String>> preparation) {
+        RealCluster cluster = create(size, 0, folder, flags, preparation);
         cluster.nodes.forEach(node -> node.use(release));
         return cluster.started();
     }

@@ -34,18 +34,14 @@ public final class ServerNode {
         return endpoint;
     }
 
-    /** Makes the next starts run an earlier release. */
-    public void use(Release earlier) {
+    /** Makes the next starts run an earlier release, or this build if it is null. */
+    public void use(@Nullable Release earlier) {
         release = earlier;
     }
 
     /** Sets further variables for the next starts. */
     void setEnvironment(Map<String, String> variables) {
         environment = variables;
-    }
-
-    public void useThisBuild() {
-        release = null;
     }
 
     /** Starts the process. Does not wait until it serves. */
