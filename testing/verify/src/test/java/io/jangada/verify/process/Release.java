@@ -90,7 +90,8 @@ public final class Release {
     }
 
     private static List<String> checksums(List<Path> folders) {
-        String script = "find \"$1\" -type f -exec sha256sum {} + -o -print";
+        // A node writes its process id to LOCK before it reads anything else.
+        String script = "find \"$1\" -type f ! -name LOCK -exec sha256sum {} + -o -print";
         return folders.stream()
                 .flatMap(data -> shell(data, script, data.toString()).output().lines())
                 .toList();
