@@ -43,16 +43,13 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
         LeaseExpiry.begin(backend, timers.get());
         new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), config.history()).begin();
         new TokenUpkeep(backend.access().tokens(), requests, timers.get()).begin();
-        backend.rebuild()
-                .begin(timers.get())
-                .thenRun(() -> {
-                    new DivergenceCheck(
-                                    backend, timers.get(), backend.readPool().wholeStore())
-                            .begin()
-                            .thenRun(backend.rebuild()::compared);
-                    ready.run();
-                    new AlarmUpkeep(backend, timers.get(), reclaimer::setQuotaExceeded, endStreams).begin();
-                    new MemberAnnouncement(backend, timers.get(), address, new MovedMembers(config)).begin();
-                });
+        backend.rebuild().begin(timers.get()).thenRun(() -> {
+            new DivergenceCheck(backend, timers.get(), backend.readPool().wholeStore())
+                    .begin()
+                    .thenRun(backend.rebuild()::compared);
+            ready.run();
+            new AlarmUpkeep(backend, timers.get(), reclaimer::setQuotaExceeded, endStreams).begin();
+            new MemberAnnouncement(backend, timers.get(), address, new MovedMembers(config)).begin();
+        });
     }
 }

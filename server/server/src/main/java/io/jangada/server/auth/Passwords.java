@@ -96,7 +96,9 @@ public final class Passwords {
      */
     CompletableFuture<?> check(String name, String password, AuthState state, LoginConnection connection) {
         User user = state.users().get(name);
-        String hash = user == null || user.passwordHash().isEmpty() ? PasswordHash.OF_NO_PASSWORD_IN_BCRYPT : user.passwordHash();
+        String hash = user == null || user.passwordHash().isEmpty()
+                ? PasswordHash.OF_NO_PASSWORD_IN_BCRYPT
+                : user.passwordHash();
         LoginLimit limit = user == null ? ofOtherNames : ofUsers;
         return new Check(limit, connection.sourceOf(name), password, hash, state, connection).start();
     }

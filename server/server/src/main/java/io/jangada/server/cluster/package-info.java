@@ -1,7 +1,4 @@
-/**
- * This member in its cluster: its requests to the Raft node, the members, alarms, and the periodic
- * jobs.
- */
+/** This member in its cluster: its requests to the Raft node, the members, alarms, and the periodic jobs. */
 @NullMarked
 package io.jangada.server.cluster;
 

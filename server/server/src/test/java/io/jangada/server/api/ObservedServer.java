@@ -97,9 +97,7 @@ final class ObservedServer implements AutoCloseable {
         NodeId learner = NodeId.of(51);
         Membership voters = TestPort.members(0x9);
         TreeMap<NodeId, MemberInfo> info = new TreeMap<>(voters.info());
-        info.put(
-                learner,
-                MemberInfo.at("name=n3 peers=http://127.0.0.3:2380 clients=http://127.0.0.3:2379"));
+        info.put(learner, MemberInfo.at("name=n3 peers=http://127.0.0.3:2380 clients=http://127.0.0.3:2379"));
         port.node().become(new Membership(voters.voters(), List.of(learner), List.of(), new TreeMap<>(), info, 0x9));
         for (String line : STATE.lines()
                 .filter(line -> withUsers || !line.startsWith("Auth"))

@@ -27,8 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class MixedClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String LARGE = "x".repeat(3 << 20);
-    private static final List<String> FLAGS =
-            List.of("--snapshot-count=10", "--snapshot-catchup-entries=1", "--max-request-bytes=" + (4 << 20), "--request-timeout=60000");
+    private static final List<String> FLAGS = List.of(
+            "--snapshot-count=10",
+            "--snapshot-catchup-entries=1",
+            "--max-request-bytes=" + (4 << 20),
+            "--request-timeout=60000");
 
     /** While a member has not started, 0.7.0 itself uses no users, bcrypt, large commands or snapshots of files. */
     @Test
@@ -55,13 +58,19 @@ final class MixedClusterTest {
             late.start();
             cluster.awaitServing(LIMIT);
             assertThat(late.log()).containsPattern("snapshot of index \\d+ received: \\d+ files");
-            operator.run("member", "add", "n4", "--peer-url=http://" + FreePorts.addresses(1).get(0));
+            operator.run(
+                    "member",
+                    "add",
+                    "n4",
+                    "--peer-url=http://" + FreePorts.addresses(1).get(0));
             useFeatures(operator, channels, 2);
 
             for (int id : List.of(1, 2)) {
                 assertThat(operator.get(2, "large-" + id).equals(LARGE)).isTrue();
                 assertThat(LeaseGrpc.newBlockingStub(channels.channel(2))
-                                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build())
+                                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
+                                        .setID(id)
+                                        .build())
                                 .getGrantedTTL())
                         .isEqualTo(3_600);
             }
@@ -70,7 +79,10 @@ final class MixedClusterTest {
             operator.run("auth", "enable");
             for (int id : List.of(1, 2)) {
                 assertThat(AuthGrpc.newBlockingStub(channels.channel(2))
-                                .authenticate(AuthenticateRequest.newBuilder().setName("user-" + id).setPassword("secret").build())
+                                .authenticate(AuthenticateRequest.newBuilder()
+                                        .setName("user-" + id)
+                                        .setPassword("secret")
+                                        .build())
                                 .getToken())
                         .isNotEmpty();
             }
@@ -80,9 +92,13 @@ final class MixedClusterTest {
     private static void useFeatures(Operator operator, MemberChannels channels, int id) {
         operator.put(0, "large-" + id, LARGE);
         LeaseGrpc.newBlockingStub(channels.channel(0))
-                .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(3_600).build());
+                .leaseGrant(
+                        LeaseGrantRequest.newBuilder().setID(id).setTTL(3_600).build());
         AuthGrpc.newBlockingStub(channels.channel(0))
-                .userAdd(AuthUserAddRequest.newBuilder().setName("user-" + id).setPassword("secret").build());
+                .userAdd(AuthUserAddRequest.newBuilder()
+                        .setName("user-" + id)
+                        .setPassword("secret")
+                        .build());
     }
 
     /** This test also fails the checks of a release in a checkout without history, which skips the upgrade tests. */

@@ -82,7 +82,9 @@ final class ServerUpgradeTest {
     }
 
     private void requireRestore(String backup, Path folder) {
-        Consumer<List<String>> restore = flags -> old.jangada(Stream.concat(Stream.of("snapshot", "restore", backup), flags.stream()).toList());
+        Consumer<List<String>> restore =
+                flags -> old.jangada(Stream.concat(Stream.of("snapshot", "restore", backup), flags.stream())
+                        .toList());
         try (RealCluster cluster = RealCluster.start(old, 3, folder, List.of(), restore);
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
             Operator operator = new Operator(cluster, channels);

@@ -96,10 +96,7 @@ final class LibraryUpgradeTest {
         Path source = SourceTree.files("SequenceProgram.java").get(0);
         String javac = Path.of(ServerCommand.java()).resolveSibling("javac").toString();
         ChildProcess.Finished compiler = ChildProcess.run(
-                List.of(javac, "-proc:none", "-cp", old, "-d", "program", source.toString()),
-                folder,
-                "",
-                LIMIT);
+                List.of(javac, "-proc:none", "-cp", old, "-d", "program", source.toString()), folder, "", LIMIT);
         assertThat(compiler.exitCode()).as(compiler.output()).isZero();
         Files.writeString(folder.resolve("logback.xml"), """
                 <configuration>
@@ -117,7 +114,8 @@ final class LibraryUpgradeTest {
     }
 
     private void start(int id, String classPath, Path place) {
-        List<String> command = new ArrayList<>(List.of(ServerCommand.java(), "-Xmx256m", "-XX:+UseSerialGC", ServerCommand.SHORT_RUN));
+        List<String> command =
+                new ArrayList<>(List.of(ServerCommand.java(), "-Xmx256m", "-XX:+UseSerialGC", ServerCommand.SHORT_RUN));
         command.addAll(List.of("-Dlogback.configurationFile=" + folder.resolve("logback.xml"), "-cp", classPath));
         command.addAll(List.of(SequenceProgram.class.getName(), kind, "" + id, "" + starts.size()));
         command.addAll(addresses);
@@ -146,11 +144,14 @@ final class LibraryUpgradeTest {
             stop(id);
             awaitNumbers(MISSED_NUMBERS);
             running.values().forEach(process -> order(process, "snapshot"));
-            String senders = running.values().stream().map(process -> "" + starts.indexOf(process)).collect(Collectors.joining("|"));
+            String senders = running.values().stream()
+                    .map(process -> "" + starts.indexOf(process))
+                    .collect(Collectors.joining("|"));
             start(id, classPath, folder);
             awaitNumbers(MISSED_NUMBERS);
             for (int group = 0; group < groups; group++) {
-                starts.get(starts.size() - 1).awaitLine(0, "group " + group + " restored from start (" + senders + ")", LIMIT);
+                starts.get(starts.size() - 1)
+                        .awaitLine(0, "group " + group + " restored from start (" + senders + ")", LIMIT);
             }
         }
     }
@@ -183,10 +184,14 @@ final class LibraryUpgradeTest {
     /** Stops the load, and returns for each group the last number of each start. All members must agree. */
     private List<long[]> state() {
         running.values().forEach(process -> order(process, "state"));
-        List<String> states = running.values().stream().map(process -> order(process, "state")).distinct().toList();
+        List<String> states = running.values().stream()
+                .map(process -> order(process, "state"))
+                .distinct()
+                .toList();
         assertThat(states).hasSize(1);
         return Stream.of(states.get(0).replaceAll("\\[\\[|]]", "").split("], \\["))
-                .map(group -> Stream.of(group.split(", ")).mapToLong(Long::parseLong).toArray())
+                .map(group ->
+                        Stream.of(group.split(", ")).mapToLong(Long::parseLong).toArray())
                 .toList();
     }
 

@@ -117,7 +117,9 @@ public final class SequenceProgram {
             SnapshotMeta taken = repeat(node::takeSnapshot);
             if (export) {
                 try (InputStream snapshot = node.exportSnapshot(taken)) {
-                    Files.copy(snapshot, Files.createDirectories(Path.of("restored")).resolve("backup-" + group));
+                    Files.copy(
+                            snapshot,
+                            Files.createDirectories(Path.of("restored")).resolve("backup-" + group));
                 }
             }
         }

@@ -125,7 +125,8 @@ public final class Release {
             // The tests of other JVMs use the same build.
             lock.lock();
             if (!Files.exists(folder.resolve("built"))) {
-                ChildProcess.Finished build = shell(folder, BUILD, SourceTree.root().toString(), commit);
+                ChildProcess.Finished build =
+                        shell(folder, BUILD, SourceTree.root().toString(), commit);
                 assertThat(build.exitCode())
                         .as("the build of %s, which needs the whole git history:%n%s", commit, build.output())
                         .isZero();
