@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * A cluster of Jangada server processes, with real sockets on loopback and real files.
@@ -72,9 +71,15 @@ public final class RealCluster implements KvTarget {
         return cluster.started();
     }
 
-    /** Starts a cluster of an earlier release. */
-    public static RealCluster start(Release release, int size, Path folder, List<String> flags) {
-        RealCluster cluster = create(size, 0, folder, flags, unused -> {});
+    /** Returns a cluster whose nodes the caller starts. */
+    public static RealCluster unstarted(int size, Path folder, List<String> flags) {
+        return create(size, 0, folder, flags, unused -> {});
+    }
+
+    /** Starts a {@linkplain #startPrepared prepared} cluster of an earlier release. */
+    public static RealCluster start(
+            Release release, int size, Path folder, List<String> flags, Consumer<List<String>> preparation) {
+        RealCluster cluster = create(size, 0, folder, flags, preparation);
         cluster.nodes.forEach(node -> node.use(release));
         return cluster.started();
     }
@@ -96,15 +101,14 @@ public final class RealCluster implements KvTarget {
         List<Integer> peerPorts = ports.subList(size + spares, ports.size());
         List<String> peerUrls = peerPorts.stream().map(RealCluster::url).toList();
         List<ServerNode> nodes = new ArrayList<>();
-        String join = ports.subList(0, size).stream().map(RealCluster::url).collect(Collectors.joining(","));
         for (int self = 0; self < size + spares; self++) {
             List<String> all = new ArrayList<>(flags);
             all.addAll(flagsOf(self, folder, ports.get(self), peerPorts.get(self), peerUrls.get(self)));
+            all.addAll(List.of("--initial-cluster", members(peerUrls.subList(0, Math.max(size, self + 1)))));
             if (self < size) {
-                all.addAll(List.of("--initial-cluster", members(peerUrls.subList(0, size))));
                 preparation.accept(List.copyOf(all));
             } else {
-                all.addAll(List.of("--join", join));
+                all.add("--initial-cluster-state=existing");
             }
             nodes.add(new ServerNode(nameOf(self), "127.0.0.1:" + ports.get(self), folder, List.of(), all));
         }
