@@ -24,7 +24,6 @@ import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.message.HeartbeatResponse;
-import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
@@ -96,7 +95,6 @@ final class NodeWiring<R extends @Nullable Object> {
     private final LeaderJobs<R> jobs;
     private final InstanceDriver driver;
     private final EffectExecutor<R> executor;
-    private final CommandForwarder forwarder;
     private final Fitness fitness;
     private final AutomaticTransfers transfers;
     private final RecentDelays lateness;
@@ -126,7 +124,6 @@ final class NodeWiring<R extends @Nullable Object> {
                 when(() -> host == null, () -> new Lateness(lateness)),
                 always(fitness),
                 always(transfers).receiving(Notice.Transfer.class, HeartbeatResponse.class),
-                always(forwarder).receiving(Notice.Support.class, ReadIndexResponse.class),
                 when(
                         () -> !jobs.isEmpty() && !applier.isWitness(),
                         () -> new JobStarts(jobs, requests.proposals()::committedTerm, executor::afterCommitted)),
@@ -178,7 +175,6 @@ final class NodeWiring<R extends @Nullable Object> {
                 workers.journal(), applier, workers.background(), checks, driver::confirmed);
         this.executor = new EffectExecutor<>(initial, raft, connections, receivers, requests, workers.meters());
         var admission = new CommandAdmission(initial, inbox, requests.proposals(), executor, applier, clock);
-        this.forwarder = new CommandForwarder(initial.raft(), requests.proposals(), applier, clocks);
         this.lateness = host == null ? new RecentDelays() : host.lateness();
         Slowness slowness = new Slowness(lateness, workers.journal().syncs());
         this.fitness = new Fitness(raft, standing, slowness, applier, admission::rejects);
@@ -197,6 +193,7 @@ final class NodeWiring<R extends @Nullable Object> {
         Inbox<R> inbox = workers.inbox();
         Applier<R> applier = workers.applier();
         LoopMeter meter = new LoopMeter(workers.meters());
+        var forwarder = new CommandForwarder(initial.raft(), requests.proposals(), applier, clocks);
         var submitter = new RequestSubmitter<>(
                 initial, inbox, requests, applier, standing, meter, admission, forwarder, transfers, survey, clock);
 

@@ -145,14 +145,13 @@ class BatchesAndBarriersTest {
 
     @Test
     void aBarrierWaitsForARepeatedCommandButNotForLaterOnes() {
-        group.connectAsOlderRelease();
         group.notSent = message -> message instanceof ForwardRequest;
         CompletableFuture<String> earlier = follower.propose(Group.bytes("a"));
         CompletableFuture<Long> barrier = follower.barrier(Duration.ofSeconds(4));
-        CompletableFuture<String> later = follower.propose(Group.bytes("c"));
+        CompletableFuture<String> later = follower.propose(new byte[Limits.DEFAULT.maxAppendBytes()]);
         group.pass(200);
         assertThat(barrier).isNotDone();
-        group.notSent = message -> message instanceof ForwardRequest request && request.command()[0] == 'c';
+        group.notSent = message -> message instanceof ForwardRequest request && request.command().length > 1_000;
         group.pass(100);
         assertThat(earlier).isCompletedWithValue("a#1");
         assertThat(barrier).isCompleted();

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
-import io.jangada.core.message.ForwardOutcome;
-import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
@@ -193,11 +191,6 @@ class FailoverTest {
         SplittableRandom random = new SplittableRandom(seed);
         Group nodes = new Group(random.nextBoolean() ? 3 : 5, true);
         nodes.elect();
-        if (seed % 4 == 1) {
-            nodes.connectAsOlderRelease();
-        } else if (seed % 2 == 0) {
-            nodes.connectWithBatches();
-        }
         nodes.withoutOrigins = message -> seed % 2 == 1 && random.nextInt(4) == 0;
         List<Message> late = new ArrayList<>();
         nodes.lost = message -> random.nextInt(3) == 0 && late.add(message) && random.nextBoolean();
@@ -235,23 +228,5 @@ class FailoverTest {
         assertThat(nodes.machine(NodeId.of(1)).applied)
                 .as("seed %d", seed)
                 .hasSizeBetween(answers.size(), results.size());
-    }
-
-    /** An erased leader of an older release does not know what it has appended, and rejects the repetition. */
-    @Test
-    void theRejectionOfARepeatedCommandProvesNothing() {
-        group.connectAsOlderRelease();
-        List<Message> lost = new ArrayList<>();
-        group.lost = message -> message.term() == 1 && message.to().equals(idOf(one)) && lost.add(message);
-        CompletableFuture<String> result = one.propose(Group.bytes("a"));
-        group.settle();
-        group.connectAsOlderRelease();
-        group.settle();
-        long id = ((ForwardResponse) lost.get(0)).requestId();
-        group.redeliver(new ForwardResponse(idOf(leader), idOf(one), 1, id, ForwardOutcome.NOT_LEADER, 0, 0));
-        group.settle();
-        loseLeader();
-        assertThat(result).isCompletedWithValue("a#1");
-        assertThat(applied()).containsExactly("a");
     }
 }

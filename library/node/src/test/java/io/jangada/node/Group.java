@@ -388,11 +388,6 @@ public final class Group {
         }));
     }
 
-    /** Reports connections between nodes that forward each command alone, as release 0.5.0 does. */
-    void connectAsOlderRelease() {
-        connectWith(EnumSet.complementOf(EnumSet.of(PeerFeature.ORDERED_COMMANDS, PeerFeature.GROUP_IDENTITY)));
-    }
-
     /** Reports connections between nodes that forward batches, so that they need not ask each other. */
     void connectWithBatches() {
         connectWith(EnumSet.complementOf(EnumSet.of(PeerFeature.GROUP_IDENTITY)));

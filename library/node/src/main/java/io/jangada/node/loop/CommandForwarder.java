@@ -3,19 +3,12 @@ package io.jangada.node.loop;
 import io.jangada.api.internal.SessionFormat;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.message.ForwardRequest;
-import io.jangada.core.message.Message;
-import io.jangada.core.message.ReadIndexRequest;
-import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.model.Entry;
-import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.notice.Notice;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.SessionChecks;
-import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.request.OpenProposals;
 import io.jangada.node.time.ClockSurvey;
@@ -31,25 +24,14 @@ import org.jspecify.annotations.Nullable;
  * <p>If an answer is missing, the link may only be slow. So this class sends a query without the bytes, and repeats a
  * command only after its rejection. Only for the thread of the loop.
  */
-public final class CommandForwarder implements Duty {
+public final class CommandForwarder {
     private static final long SESSION_PAUSE_NANOS = 2_000_000;
-    /** The probes that a leader must answer, without confirming its support, to count as an older release. */
-    private static final int MAX_PROBES = 8;
 
     private final OpenProposals<?> proposals;
     private final Supplier<ClockSurvey> clocks;
     private final Applier<?> applier;
     private final boolean forwards;
     private final int maxBatchBytes;
-    /** The leader that ignores batches, although its transport has reported the feature. */
-    private NodeId refuted = NodeId.NONE;
-
-    /** The latest terms whose leaders were asked for {@link Notice.Support}, and have confirmed it. */
-    private long askedTerm;
-
-    private long confirmedTerm;
-    /** The number of probes that the leader of {@link #askedTerm} has yet to answer; also the id of the next one. */
-    private int probesLeft = MAX_PROBES;
 
     /** True if the commands wait until {@link #dueNanos}. */
     private boolean rests;
@@ -65,113 +47,26 @@ public final class CommandForwarder implements Duty {
         this.maxBatchBytes = config.limits().maxAppendBytes();
     }
 
-    void connected(NodeId peer) {
-        refuted = peer.equals(refuted) ? NodeId.NONE : refuted;
-    }
-
-    @Override
-    public void receive(NodeId from, Notice notice, Turn turn) {
-        if (notice instanceof Notice.Support answer
-                && !answer.asks()
-                && answer.term() > confirmedTerm
-                && answer.term() == askedTerm) {
-            dueNanos = readsBatches(turn) ? dueNanos : turn.nowNanos();
-            confirmedTerm = answer.term();
-        }
-    }
-
-    @Override
-    public void receive(Message message, Turn turn) {
-        if (message instanceof ReadIndexResponse answer
-                && answer.requestId() == probesLeft
-                && answer.term() == askedTerm
-                && answer.from().equals(turn.status().leader())
-                && isUnconfirmed(turn)) {
-            if (--probesLeft > 0) {
-                probe(turn, turn.nowNanos());
-            } else {
-                // A custom transport can report all features for an older release, which ignores the batches.
-                refuted = answer.from();
-                probesLeft = MAX_PROBES;
-                leaderChanged(turn, turn.nowNanos());
-            }
-        }
-    }
-
-    /** Returns whether only the transport has reported that the leader reads batches. */
-    private boolean isUnconfirmed(Turn turn) {
-        return confirmedTerm != turn.status().term() && readsBatches(turn);
-    }
-
-    private boolean readsBatches(Turn turn) {
-        NodeId leader = turn.status().leader();
-        return !leader.isNone()
-                && (confirmedTerm == turn.status().term()
-                        || (!leader.equals(refuted) && turn.raft().hasReported(leader, PeerFeature.ORDERED_COMMANDS)));
-    }
-
-    /** Asks the leader whether it reads batches. If that is unknown, the first commands of a term wait a moment. */
-    private void askForSupport(Turn turn, long nowNanos) {
-        RaftStatus status = turn.status();
-        turn.send(status.leader(), new Notice.Support(status.term(), true));
-        if (askedTerm != status.term()) {
-            askedTerm = status.term();
-            rest(turn, nowNanos);
-        }
-    }
-
-    /** Asks for support, and adds a request that each release rejects. So an older leader differs from a lost link. */
-    private void probe(Turn turn, long nowNanos) {
-        RaftStatus status = turn.status();
-        probesLeft = askedTerm != status.term() ? MAX_PROBES : probesLeft;
-        askedTerm = status.term();
-        askForSupport(turn, nowNanos);
-        turn.send(new ReadIndexRequest(status.self(), status.leader(), 0, probesLeft));
-    }
-
-    private void rest(Turn turn, long nowNanos) {
-        rests = true;
-        dueNanos = nowNanos + turn.timing().heartbeatIntervalNanos();
-    }
-
     /** Returns the latest time for the next {@link #send}. */
     long dueNanos() {
         return dueNanos;
     }
 
     /** Handles a new leader, or a new connection to it. The unanswered commands may or may not have arrived. */
-    void leaderChanged(Turn turn, long nowNanos) {
-        RaftStatus status = turn.status();
+    void leaderChanged(long nowNanos) {
         dueNanos = nowNanos;
-        if (!status.leader().isNone() && !readsBatches(turn)) {
-            for (Proposal lost : proposals.unanswered(status.term(), true)) {
-                turn.send(new ForwardRequest(
-                        status.self(), status.leader(), status.term(), lost.requestId(), lost.command()));
-            }
-        }
     }
 
     /** Sends everything that is due. */
     void send(Turn turn, long nowNanos) {
         RaftStatus status = turn.status();
-        boolean remote = forwards && !status.leads();
-        boolean batches = remote && readsBatches(turn);
+        boolean remote = forwards && !status.leads() && !status.leader().isNone();
         if (nowNanos >= dueNanos) {
             rests = false;
             dueNanos = Long.MAX_VALUE;
-            if (batches) {
-                forward(proposals.unanswered(status.term(), false), 0, true, turn);
+            if (remote) {
+                forward(proposals.unanswered(status.term()), 0, true, turn);
             }
-            if (batches && isUnconfirmed(turn) && proposals.lastUnansweredId(status.term()) != 0) {
-                probe(turn, nowNanos);
-            }
-        }
-        if (remote
-                && !batches
-                && !rests
-                && proposals.hasNext(status)
-                && !turn.raft().membersWithout(PeerFeature.ORDERED_COMMANDS).contains(status.leader())) {
-            askForSupport(turn, nowNanos);
         }
         Consumer<byte[]> preparation = rests(turn, nowNanos) ? null : prepareSessions(status, nowNanos);
         if (preparation == null) {
@@ -179,17 +74,14 @@ public final class CommandForwarder implements Duty {
         }
         long afterId = proposals.lastUnansweredId(status.term());
         List<Proposal> next = proposals.takeNext(status, nowNanos, preparation);
-        if (batches) {
+        if (remote) {
             forward(next, afterId, false, turn);
         } else if (!next.isEmpty()) {
             turn.step(new Event.Propose(next));
         }
         if (!rests(turn, nowNanos)) {
-            boolean waits = batches && proposals.lastUnansweredId(status.term()) != 0;
-            boolean early = waits && isUnconfirmed(turn) && askedTerm != status.term();
-            long patienceNanos = early
-                    ? turn.timing().heartbeatIntervalNanos()
-                    : turn.timing().electionTimeoutMinNanos();
+            boolean waits = remote && proposals.lastUnansweredId(status.term()) != 0;
+            long patienceNanos = turn.timing().electionTimeoutMinNanos();
             dueNanos = waits ? Math.min(dueNanos, nowNanos + patienceNanos) : Long.MAX_VALUE;
         }
     }
@@ -213,7 +105,8 @@ public final class CommandForwarder implements Duty {
 
     private boolean rests(Turn turn, long nowNanos) {
         if (proposals.pollRejection() && !rests) {
-            rest(turn, nowNanos);
+            rests = true;
+            dueNanos = nowNanos + turn.timing().heartbeatIntervalNanos();
         }
         return rests;
     }

@@ -333,8 +333,6 @@ public final class RequestSubmitter<R> {
             for (int i = 0; i < batch.commands().size() && !batch.isQuery(); i++) {
                 requests.notSent(batch.firstId() + i, clock.nanoTime());
             }
-        } else if (message instanceof ForwardRequest request && content == null) {
-            requests.notSent(request.requestId(), clock.nanoTime());
         } else if (message instanceof ChangeRequest request) {
             requests.notSent(request.requestId(), clock.nanoTime());
         } else if (message instanceof ReadIndexRequest request) {
@@ -349,7 +347,6 @@ public final class RequestSubmitter<R> {
 
     /** Repeats what was lost while there was no connection to this peer. */
     void connected(NodeId peer, Turn turn) {
-        commands.connected(peer);
         List<Message> again = new ArrayList<>();
         answers.removeIf(answer -> answer.to().equals(peer) && again.add(answer));
         again.forEach(turn::send);
@@ -361,7 +358,7 @@ public final class RequestSubmitter<R> {
     /** Handles a change of term, role or leader, or a new connection to the leader. */
     void leadershipChanged(RaftStatus status, Turn turn) {
         boolean follows = !status.leads() && !status.leader().isNone();
-        commands.leaderChanged(turn, clock.nanoTime());
+        commands.leaderChanged(clock.nanoTime());
         submit(requests.leadershipChanged(status), turn);
         if (follows && requests.proposals().isPaused()) {
             // A read makes the leader announce its first commit at once, which decides the commands.

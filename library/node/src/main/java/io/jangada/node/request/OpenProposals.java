@@ -38,8 +38,7 @@ import java.util.zip.CRC32C;
  * The commands that clients of this node have proposed and that have not been passed to the applier yet.
  *
  * <p>They take effect in the order of their calls, or fail. A command that no leader accepts had no effect, so it is
- * held in its place in the {@link CommandQueue}. The leader then rejects the later ones too. If the leader of an older
- * release commits one of those instead, the held command fails.
+ * held in its place in the {@link CommandQueue}. The leader then rejects the later ones too.
  *
  * <p>Only the leader of the term of a submission can append it. So when an entry of a later term is committed, the
  * command either precedes that entry or will never be committed. In the second case it is submitted again. This node
@@ -161,14 +160,6 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
                 fail(next, new NotLeaderException(status.leader()));
                 continue;
             }
-            if (next.firstId - lastCommittedId < 0) {
-                fail(
-                        next,
-                        new NotLeaderException(
-                                "the command did not reach the log, and a later command of this node has "
-                                        + "taken effect. Retry it if the order does not matter"));
-                continue;
-            }
             if (next.id - lastSubmittedId <= 0) {
                 put(ids.getAsLong(), next);
             }
@@ -207,16 +198,11 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         return !proposal.isHeld() && proposal.index == 0;
     }
 
-    /**
-     * Returns the unanswered commands of this term after the last appended one, in their order.
-     *
-     * @param repeats whether the caller sends them again. The leader of their term accepts each id at most once
-     */
-    public List<Proposal> unanswered(long inTerm, boolean repeats) {
+    /** Returns the unanswered commands of this term after the last appended one, in their order. */
+    public List<Proposal> unanswered(long inTerm) {
         List<Proposal> unanswered = new ArrayList<>();
         for (Request.Propose<R> next = queue.lastSubmitted(); next != null && next.index == 0; next = next.earlier) {
-            if (!next.isHeld() && next.term == inTerm && next.firstId - lastCommittedId > 0) {
-                next.repeated |= repeats;
+            if (!next.isHeld() && next.term == inTerm) {
                 unanswered.add(new Proposal(next.id, next.command()));
             }
         }
@@ -234,12 +220,6 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     public boolean continuesUnit(long id) {
         Request.Propose<R> proposal = open.get(id);
         return proposal != null && proposal.continuesUnit;
-    }
-
-    /** Returns whether this command was sent more than once with this id. */
-    boolean isRepeated(long id) {
-        Request.Propose<R> proposal = open.get(id);
-        return proposal != null && proposal.repeated;
     }
 
     /**
@@ -319,6 +299,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
             }
             Request.Propose<R> proposal = byPosition.remove(new LogPosition(index, term));
             if (proposal != null) {
+                Invariants.require(proposal.firstId - lastCommittedId > 0, "a command has overtaken an earlier one");
                 remove(proposal);
                 lastCommittedId = proposal.firstId;
                 committed.add(proposal);
@@ -346,10 +327,6 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     public void refused(Effects.Refused refused, long nowNanos) {
         Request.Propose<R> proposal = open.get(refused.requestId());
         if (proposal == null || proposal.index != 0 || proposal.isHeld()) {
-            return;
-        }
-        if (proposal.repeated && refused.reason() == Refusal.NOT_LEADER) {
-            // An older release also answers this after the loss of its disk. The next term decides the command.
             return;
         }
         // NOT_NOW: the leader transfers its leadership. The next leader follows soon, so the command waits for it even

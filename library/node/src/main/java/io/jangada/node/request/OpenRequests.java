@@ -116,11 +116,9 @@ public final class OpenRequests<R> {
         changes.refused(refused, nowNanos);
     }
 
-    /** Handles a request that never left this node. It is held, unless an earlier copy may have reached the leader. */
+    /** Holds a request that never left this node. */
     public void notSent(long requestId, long nowNanos) {
-        if (!proposals.isRepeated(requestId)) {
-            refused(new Effects.Refused(requestId, Refusal.NOT_NOW, NodeId.NONE), nowNanos);
-        }
+        refused(new Effects.Refused(requestId, Refusal.NOT_NOW, NodeId.NONE), nowNanos);
     }
 
     /** Handles a change of term, role or leader. Returns the requests to submit again. */

@@ -30,9 +30,6 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
     /** The time at which the request was last submitted or held. */
     long changedAtNanos;
 
-    /** True if the request was sent to the leader more than once since it was last held. */
-    boolean repeated;
-
     private boolean submitted;
 
     Request(long deadlineNanos) {
@@ -49,7 +46,6 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
     /** Records that no leader accepted the request. It had no effect, so it can be submitted again. */
     void held(long nowNanos) {
         submitted = false;
-        repeated = false;
         changedAtNanos = nowNanos;
     }
 

@@ -37,7 +37,6 @@ class DutiesTest {
         assertThat(created)
                 .containsExactlyInAnyOrder(
                         "AutomaticTransfers",
-                        "CommandForwarder",
                         "Fitness",
                         "InstanceDriver",
                         "Lateness",

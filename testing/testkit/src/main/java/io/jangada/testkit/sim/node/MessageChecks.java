@@ -1,7 +1,6 @@
 package io.jangada.testkit.sim.node;
 
 import io.jangada.core.message.AppendRequest;
-import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.NodeId;
@@ -33,8 +32,7 @@ final class MessageChecks {
         }
     }
 
-    /** @param greeted whether the sender knows the version of the receiver */
-    void sent(Message message, boolean greeted) {
+    void sent(Message message) {
         world.checks().sent(message);
         world.reads().sent(message);
         if (world.plan().has(Activity.LEASE_READS)) {
@@ -42,10 +40,6 @@ final class MessageChecks {
         }
         if (message instanceof AppendRequest append) {
             append.entries().forEach(entry -> world.bound().appended(SimCommand.serialOf(entry), entry.term()));
-        } else if (message instanceof ForwardRequest
-                && message.term() > 0
-                && (!greeted || world.plan().has(Activity.MIXED_VERSIONS))) {
-            world.order().usesOlderLeader(message.from());
         } else if (Notices.decode(message) instanceof Notice.Commands batch) {
             List<Long> serials =
                     batch.commands().stream().map(SimCommand::serialOf).toList();

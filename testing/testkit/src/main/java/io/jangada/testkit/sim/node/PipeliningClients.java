@@ -96,8 +96,7 @@ final class PipeliningClients {
                 && !process.usedBarrier
                 && !process.host().isWitness()
                 && !status.removed()
-                && status.rejectedBy().isNone()
-                && !world.order().hadOlderLeader(process.id());
+                && status.rejectedBy().isNone();
     }
 
     private void sendEqual(ObservedProcess process) {
@@ -107,7 +106,7 @@ final class PipeliningClients {
         process.then(process.client().propose(EQUAL), (index, failure) -> {
             if (index != null) {
                 world.equal().succeeded(index);
-                world.order().succeeded(serial, index);
+                world.order().applied(serial, index);
             } else if (failure != null && failure.hadNoEffect()) {
                 world.equal().hadNoEffect();
             }

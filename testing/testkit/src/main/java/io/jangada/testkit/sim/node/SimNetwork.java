@@ -258,7 +258,7 @@ public final class SimNetwork {
 
     private void send(GroupId group, Message message) {
         if (isChecked(group)) {
-            checks.sent(message, isGreeted(message.from(), message.to()));
+            checks.sent(message);
             slowLinks.check(message);
         }
         world.stats().message();

@@ -181,8 +181,7 @@ final class SimProposals {
                 "proposeAll of " + size, all, process.expectedSettings().requestTimeout());
         process.then(all, (nothing, failure) -> {
             if (status.leads()) {
-                boolean oneMessage = fits && !world.order().hadOlderLeader(process.id());
-                requireConsecutive(process, results, status.term(), oneMessage);
+                requireConsecutive(process, results, status.term(), fits);
             }
         });
     }

@@ -17,8 +17,6 @@ public final class CallOrder {
         /** The index of each serial number that has taken effect. */
         final TreeMap<Long, Long> indexes = new TreeMap<>();
 
-        boolean hadOlderLeader;
-
         Caller(NodeId node) {
             this.node = node;
         }
@@ -39,17 +37,6 @@ public final class CallOrder {
 
     public void called(NodeId node, long serial) {
         callers.put(serial, callerAt(node));
-    }
-
-    /**
-     * Records that a process forwards to a leader that has not announced the order. Only successes are then ordered.
-     */
-    public void usesOlderLeader(NodeId node) {
-        callerAt(node).hadOlderLeader = true;
-    }
-
-    public boolean hadOlderLeader(NodeId node) {
-        return callerAt(node).hadOlderLeader;
     }
 
     /** Records the commands of a {@code proposeAll} that a leader has accepted. */
@@ -83,16 +70,8 @@ public final class CallOrder {
         }
     }
 
-    /** Checks a command that any state machine applies. */
+    /** Checks a command that a state machine applies, or whose call has returned this index. */
     public void applied(long serial, long index) {
-        Caller caller = callers.get(serial);
-        if (caller != null && !caller.hadOlderLeader) {
-            succeeded(serial, index);
-        }
-    }
-
-    /** Checks a command whose call has returned this index. */
-    public void succeeded(long serial, long index) {
         Caller caller = callers.remove(serial);
         if (caller == null) {
             return;

@@ -80,6 +80,6 @@ public record SimWorld(
     public void acknowledged(long serial, long index) {
         checks.acknowledged(serial, index);
         checks.told(scheduler.now(), index);
-        checks.check(() -> order.succeeded(serial, index));
+        checks.check(() -> order.applied(serial, index));
     }
 }
