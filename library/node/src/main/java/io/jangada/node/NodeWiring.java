@@ -13,9 +13,9 @@ import static io.jangada.core.message.StateNotice.Kind.SKIP_QUERY;
 import static io.jangada.core.message.StateNotice.Kind.VERSION;
 import static io.jangada.core.message.StateNotice.Kind.VERSION_QUERY;
 import static io.jangada.node.duty.DutySlot.always;
+import static io.jangada.node.duty.DutySlot.none;
 import static io.jangada.node.duty.DutySlot.onUse;
 import static io.jangada.node.duty.DutySlot.when;
-import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
@@ -25,8 +25,11 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.RepairResponse;
+import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.notice.Notice;
+import io.jangada.core.step.Effects;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.bootstrap.InstanceSetup;
@@ -63,6 +66,7 @@ import io.jangada.node.observe.Slowness;
 import io.jangada.node.repair.SkipSurvey;
 import io.jangada.node.repair.UnreadableEntries;
 import io.jangada.node.request.AppendListeners;
+import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.restore.Restores;
@@ -72,6 +76,7 @@ import io.jangada.node.running.NodeLifecycle;
 import io.jangada.node.running.NodeParts;
 import io.jangada.node.thread.UserCalls;
 import io.jangada.node.time.ClockSurvey;
+import io.jangada.node.time.GroupTime;
 import io.jangada.node.time.TimeEntries;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -96,34 +101,36 @@ final class NodeWiring<R extends @Nullable Object> {
     private final InstanceDriver driver;
     private final EffectExecutor<R> executor;
     private final Fitness fitness;
-    private final AutomaticTransfers transfers;
     private final RecentDelays lateness;
     private final LoopReports reports;
     private final DutySlot<VersionSurvey> versions;
-    private final DutySlot<ClockSurvey> clocks;
+    private final GroupTime time;
     private final DutySlot<Restores> restores;
 
     /** All work of a node beside the protocol, in the order of a run. A new feature is one more line. */
-    private Duties duties() {
+    private Duties duties(long firstId) {
         Inbox<R> inbox = workers.inbox();
         Applier<R> applier = workers.applier();
         BackgroundWorker background = workers.background();
         return new Duties(
                 restores,
-                when(() -> survey != null, () -> requireNonNull(survey)),
-                always(checks).receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY),
+                survey == null ? none() : always(survey).receiving(MembershipChange.class),
+                always(checks)
+                        .receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY)
+                        .receiving(Effects.ReadChunk.class, SnapshotMeta.class),
                 versions.receiving(VERSION_QUERY, VERSION),
-                clocks.receiving(CLOCK_QUERY, CLOCK),
+                when(time::needsSurvey, () -> new ClockSurvey(time, workers.clock(), inbox, firstId))
+                        .receiving(CLOCK_QUERY, CLOCK),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))
                         .receiving(SKIP_QUERY, SKIP),
                 when(
                                 () -> applier.unreadable() != null || background.hasUnreadable(),
                                 () -> new UnreadableEntries(applier, background, workers.log()))
                         .receiving(RepairResponse.class),
-                always(driver),
+                always(driver).receiving(Effects.ReadReady.class),
                 when(() -> host == null, () -> new Lateness(lateness)),
-                always(fitness),
-                always(transfers).receiving(Notice.Transfer.class, HeartbeatResponse.class),
+                always(new AutomaticTransfers(fitness, workers.clock()))
+                        .receiving(Notice.Transfer.class, GroupOperation.Transfer.class, HeartbeatResponse.class),
                 when(
                         () -> !jobs.isEmpty() && !applier.isWitness(),
                         () -> new JobStarts(jobs, requests.proposals()::committedTerm, executor::afterCommitted)),
@@ -168,34 +175,31 @@ final class NodeWiring<R extends @Nullable Object> {
         this.driver =
                 new InstanceDriver(standing, survey, checks.verdict(), budget, applier::appliedIndex, inbox, firstId);
         this.restores = onUse(() -> new Restores(applier, inbox));
-        this.clocks = onUse(() -> new ClockSurvey(clock, inbox, firstId));
+        this.time = new GroupTime(clock, inbox);
         this.jobs = new LeaderJobs<>(standing.status(), workers.callbacks());
 
-        var receivers = new EffectExecutor.Receivers<>(
-                workers.journal(), applier, workers.background(), checks, driver::confirmed);
-        this.executor = new EffectExecutor<>(initial, raft, connections, receivers, requests, workers.meters());
+        this.executor = new EffectExecutor<>(initial, raft, connections, workers.journal(), applier, workers.background(), requests);
         var admission = new CommandAdmission(initial, inbox, requests.proposals(), executor, applier, clock);
         this.lateness = host == null ? new RecentDelays() : host.lateness();
         Slowness slowness = new Slowness(lateness, workers.journal().syncs());
         this.fitness = new Fitness(raft, standing, slowness, applier, admission::rejects);
-        this.transfers = new AutomaticTransfers(fitness);
         this.reports = new LoopReports(initial, workers.observers(), workers.meters());
-        NodeParts<R> parts = loopWith(initial, admission);
+        NodeParts<R> parts = loopWith(initial, admission, firstId);
         this.loop = parts.loop();
         this.lifecycle = new NodeLifecycle<>(parts);
         this.writer = new InboxWriter<>(config, inbox, parts, lifecycle, admission, requests, jobs, restores);
         connections.connectToMembers();
     }
 
-    private NodeParts<R> loopWith(NodeConfig initial, CommandAdmission admission) {
+    private NodeParts<R> loopWith(NodeConfig initial, CommandAdmission admission, long firstId) {
         Raft raft = workers.raft();
         Clock clock = workers.clock();
         Inbox<R> inbox = workers.inbox();
         Applier<R> applier = workers.applier();
         LoopMeter meter = new LoopMeter(workers.meters());
-        var forwarder = new CommandForwarder(initial.raft(), requests.proposals(), applier, clocks);
+        var forwarder = new CommandForwarder(initial.raft(), requests.proposals(), applier, time);
         var submitter = new RequestSubmitter<>(
-                initial, inbox, requests, applier, standing, meter, admission, forwarder, transfers, survey, clock);
+                initial, inbox, requests, applier, standing, admission, forwarder, clock);
 
         NodeId self = initial.raft().self();
         AppendListeners listeners = new AppendListeners(workers.callbacks());
@@ -204,7 +208,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 ? new LoopTimers(raft, watchdog)
                 : host.timersFor(new GroupTransport.Parts(
                         raft, inbox, workers.journal(), applier, standing, fitness, reports, watchdog));
-        Duties duties = duties();
+        Duties duties = duties(firstId);
         var steps = new CoreSteps(initial, raft, standing, executor, submitter, reports, fitness, duties, inbox, clock);
         NodeLoop<R> created =
                 new NodeLoop<>(steps, inbox, standing, duties, submitter, executor, reports, meter, timers, clock);

@@ -14,6 +14,7 @@ import io.jangada.node.disk.UnreadableEntryException;
 import io.jangada.node.folder.FolderMarks;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.observe.Meters;
+import io.jangada.node.request.CommandStages;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
@@ -49,6 +50,7 @@ public final class Applier<R> extends SignalledWorker {
     private final SessionChecks sessions;
     private final OverdueSnapshot overdue;
     private final SnapshotTrigger trigger;
+    private final CommandStages stages;
     private final WaitingRequests<R> requests;
     private final StateRestorer restorer;
     private final MachineCalls<R> machine;
@@ -81,7 +83,8 @@ public final class Applier<R> extends SignalledWorker {
                 skips,
                 overdue,
                 this::wake);
-        this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, parts.meters());
+        this.stages = new CommandStages(parts.meters());
+        this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, stages);
         this.restorer = new StateRestorer(stateMachine, ports, calls, trigger);
         this.machine =
                 new MachineCalls<>(stateMachine, calls, requests, restorer, skips, sessions, trigger, writer.batches());
@@ -157,6 +160,10 @@ public final class Applier<R> extends SignalledWorker {
     /** Returns the reason why the state machine rejects a proposal, or null. Thread-safe. */
     public @Nullable RaftException rejection(byte[] command) {
         return machine.rejection(command);
+    }
+
+    public CommandStages stages() {
+        return stages;
     }
 
     public SessionChecks sessions() {

@@ -5,7 +5,6 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Entry;
-import io.jangada.node.observe.Meters;
 import io.jangada.node.request.CommandStages;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
@@ -51,12 +50,12 @@ final class WaitingRequests<R> {
     private boolean delivering;
     private Request.@Nullable Read<?> running;
 
-    WaitingRequests(UserCalls calls, Clock clock, Inbox<R> inbox, Meters meters) {
+    WaitingRequests(UserCalls calls, Clock clock, Inbox<R> inbox, CommandStages stages) {
         this.calls = calls;
         this.clock = clock;
         this.inbox = inbox;
         this.readCount = inbox.memory().waitingReads();
-        this.stages = new CommandStages(meters);
+        this.stages = stages;
     }
 
     /** Counts a read that is about to be queued for the applier. Thread-safe. */
@@ -146,7 +145,7 @@ final class WaitingRequests<R> {
         try {
             for (int i = 0; i < results.size(); i++) {
                 Result<R> result = results.get(i);
-                CommandStages.end(result.proposal().batch);
+                stages.end(result.proposal());
                 result.proposal().succeed(result.result());
             }
         } finally {

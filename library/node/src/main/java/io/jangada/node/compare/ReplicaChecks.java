@@ -9,6 +9,7 @@ import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.duty.Duty;
@@ -129,25 +130,23 @@ public final class ReplicaChecks implements Duty {
         comparisons.receive((StateNotice) message, turn);
     }
 
-    /** Returns whether a later {@link #run} reads this piece of a snapshot. Only for the thread of the loop. */
-    public boolean holds(Effects.ReadChunk chunk) {
-        if (!local.isSupported()) {
-            return false;
+    /** Reads a piece of a snapshot when the gate permits it, or records that the state may become a copy. */
+    @Override
+    public void handle(Object subject, Turn turn) {
+        if (subject instanceof SnapshotMeta received) {
+            if (!local.isProbed() || local.isSupported()) {
+                verdict().receivesSnapshot(received.index());
+            }
+        } else if (local.isSupported()) {
+            gate.hold((Effects.ReadChunk) subject);
+            parts.inbox.wake();
+        } else {
+            parts.reader.accept((Effects.ReadChunk) subject);
         }
-        gate.hold(chunk);
-        parts.inbox.wake();
-        return true;
     }
 
     public OwnVerdict verdict() {
         return comparisons.verdict();
-    }
-
-    /** Records that the state may become a copy. Call it before a piece is stored. Only for the thread of the loop. */
-    public void receivesSnapshot(long index) {
-        if (!local.isProbed() || local.isSupported()) {
-            comparisons.verdict().receivesSnapshot(index);
-        }
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.jangada.core.replication.Notices;
 import java.util.IdentityHashMap;
 import java.util.function.Supplier;
 
-/** Passes each message to its duty, and runs the duties that are awake, in their order. Only for the loop. */
+/** Passes each input to its duty, and runs the duties that are awake, in their order. Only for the loop. */
 public final class Duties {
 
     private final DutySlot<?>[] slots;
@@ -58,6 +58,14 @@ public final class Duties {
         if (type != null || message instanceof StateNotice) {
             awake |= 1L << index;
             woken = true;
+        }
+    }
+
+    /** Passes a request or an effect to the duty that receives its class, if there is one. */
+    public void handle(Object subject, Turn turn) {
+        Integer index = receivers.get(subject.getClass());
+        if (index != null) {
+            slots[index].get().handle(subject, turn);
         }
     }
 

@@ -35,6 +35,12 @@ public interface Duty {
      */
     default void receive(Message message, Turn turn) {}
 
+    /**
+     * Handles a request of a client or an effect of the core, of a class that {@link DutySlot#receiving} has named.
+     * {@link Turn#nowNanos} can be older than this call.
+     */
+    default void handle(Object subject, Turn turn) {}
+
     /** Fails the open requests, because the node has failed or is closed. It can be called repeatedly. */
     default void stopped(Supplier<RaftException> why) {}
 }

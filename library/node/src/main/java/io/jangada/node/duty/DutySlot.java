@@ -4,14 +4,15 @@ import io.jangada.api.error.RaftException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One line in the list of duties: when the duty is created, and which messages it gets. Only for the loop. */
+/** One line in the list of duties: when the duty is created, and which input it gets. Only for the loop. */
 public final class DutySlot<D extends Duty> implements Supplier<D> {
 
     private final BooleanSupplier needed;
     private final Supplier<D> factory;
-    private List<?> subjects = List.of();
+    private List<Object> subjects = List.of();
     private @Nullable D duty;
 
     private DutySlot(BooleanSupplier needed, Supplier<D> factory) {
@@ -26,6 +27,11 @@ public final class DutySlot<D extends Duty> implements Supplier<D> {
         return slot;
     }
 
+    /** Returns the slot of a duty that this node does not have. */
+    public static DutySlot<Duty> none() {
+        return onUse(() -> new Duty() {});
+    }
+
     /** Returns a slot whose duty is created by its first message, or by the first {@link #get}. */
     public static <D extends Duty> DutySlot<D> onUse(Supplier<D> factory) {
         return when(() -> false, factory);
@@ -36,9 +42,9 @@ public final class DutySlot<D extends Duty> implements Supplier<D> {
         return new DutySlot<>(needed, factory);
     }
 
-    /** Names the messages of the duty: classes of notices or messages, or kinds of a {@code StateNotice}. */
+    /** Names the input of the duty: classes of notices, messages, requests or effects, or kinds of a state notice. */
     public DutySlot<D> receiving(Object... types) {
-        subjects = List.of(types);
+        subjects = Stream.concat(subjects.stream(), Stream.of(types)).toList();
         return this;
     }
 

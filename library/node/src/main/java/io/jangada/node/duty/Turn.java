@@ -40,6 +40,9 @@ public interface Turn {
     /** Sends a message at the end of the round. It can be lost. */
     void send(Message message);
 
+    /** Passes a request or an effect to the duty that {@linkplain Duty#handle handles} its class, if there is one. */
+    void passToDuty(Object subject);
+
     /** Wakes all duties, because something that they depend on has changed. The loop does that for a new status. */
     void changed();
 

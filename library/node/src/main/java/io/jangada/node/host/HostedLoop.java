@@ -1,6 +1,5 @@
 package io.jangada.node.host;
 
-import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.CommitNotice;
@@ -38,7 +37,6 @@ final class HostedLoop extends LoopTimers {
     /** An idle leader still sends a round at this interval, for changes that no row shows. */
     private static final long ROUND_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final Raft raft;
     private final Applier<?> applier;
     private final Standing standing;
     private final Fitness fitness;
@@ -52,10 +50,6 @@ final class HostedLoop extends LoopTimers {
     private final LoopReports reports;
 
     private final ObjLongConsumer<NodeId> onContact = this::contact;
-
-    private final long patienceNanos;
-    /** The time of the latest checks, or of the first turn after an idle period. */
-    private long checkedAtNanos;
 
     private volatile long roundAtNanos = Long.MAX_VALUE;
     private volatile boolean idle;
@@ -79,7 +73,6 @@ final class HostedLoop extends LoopTimers {
             LoopLag loopLag) {
         super(parts.raft(), parts.watchdog());
         this.transport = transport;
-        this.raft = parts.raft();
         this.contacts = contacts;
         this.leadership = leadership;
         this.applier = parts.applier();
@@ -90,7 +83,10 @@ final class HostedLoop extends LoopTimers {
         this.inbox = parts.inbox();
         this.journal = parts.journal();
         this.reports = parts.reports();
-        this.patienceNanos = contacts.timing().electionTimeoutMinNanos() / 2;
+    }
+
+    private long patienceNanos() {
+        return contacts.timing().electionTimeoutMinNanos() / 2;
     }
 
     /** Some duties observe a busy node, for example its speed. This needs no timer, because the node has turns. */
@@ -149,7 +145,7 @@ final class HostedLoop extends LoopTimers {
             if (!leads || !contacts.anyOlder() || raft.checkIdle(contacts, nowNanos)) {
                 return atNanos;
             }
-            atNanos = raft.nextDeadline() + patienceNanos;
+            atNanos = raft.nextDeadline() + patienceNanos();
         }
         // Only these roles lose their progress by a timeout. A late answer to a pre-vote counts in the next round.
         boolean awaitsAnswers = leads || status.role() == RoleName.CANDIDATE;
@@ -180,7 +176,7 @@ final class HostedLoop extends LoopTimers {
         long dueNanos = ticks ? tickNanos(status, nowNanos) : Long.MAX_VALUE;
         if (waitsSinceNanos != Long.MAX_VALUE) {
             dueNanos =
-                    Math.min(dueNanos, delayed(Math.max(waitsSinceNanos, checkedAtNanos) + patienceNanos, 0, nowNanos));
+                    Math.min(dueNanos, delayed(Math.max(waitsSinceNanos, checkedAtNanos) + patienceNanos(), 0, nowNanos));
         }
         idle = dueNanos == Long.MAX_VALUE;
         return dueNanos;

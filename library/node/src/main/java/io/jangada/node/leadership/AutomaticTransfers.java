@@ -2,6 +2,7 @@ package io.jangada.node.leadership;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.HeartbeatResponse;
@@ -11,6 +12,7 @@ import io.jangada.core.notice.Notice;
 import io.jangada.core.step.Event;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
+import io.jangada.node.request.GroupOperation;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -29,7 +31,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It pauses, because a transfer that fails stops the group for a timeout.
  * </ol>
  *
- * A member or the host can also name the target, which must be fit too. Only for the thread of the loop.
+ * A member or the host can also name the target, which must be fit too. A follower reports each change of its
+ * {@link Fitness}. Only for the thread of the loop.
  */
 public final class AutomaticTransfers implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticTransfers.class);
@@ -76,19 +79,28 @@ public final class AutomaticTransfers implements Duty {
     }
 
     private final Fitness own;
+    private final Clock clock;
     private final Map<TransferReason, Search> searches = new EnumMap<>(TransferReason.class);
     private long nextRequestNanos = Long.MIN_VALUE;
 
-    public AutomaticTransfers(Fitness own) {
+    /** The term in which this node has last reported that it is unfit; 0 if it has reported its recovery since. */
+    private long unfitTerm;
+
+    private boolean reportedNoSpace;
+
+    public AutomaticTransfers(Fitness own, Clock clock) {
         this.own = own;
+        this.clock = clock;
     }
 
     @Override
     public long run(Turn turn) {
+        own.update(turn);
         if (!turn.status().leads()) {
             searches.clear();
             nextRequestNanos = Long.MIN_VALUE;
-            return NEVER;
+            reportChange(turn.status(), turn);
+            return WITH_TICKS;
         }
         for (TransferReason reason : REASONS) {
             if (reason.holds(own, turn)) {
@@ -101,6 +113,19 @@ public final class AutomaticTransfers implements Duty {
             }
         }
         return WITH_TICKS;
+    }
+
+    /** Reports a change of the fitness without a request, because a busy or idle leader sends no heartbeats. */
+    private void reportChange(RaftStatus status, Turn turn) {
+        long term = own.isFit(turn.nowNanos()) ? 0 : status.term();
+        // A durable entry shows that the term is durable.
+        if ((term != unfitTerm || own.hasNoSpace() != reportedNoSpace)
+                && !status.leader().isNone()
+                && turn.raft().termAt(status.persistedIndex()) == status.term()) {
+            unfitTerm = term;
+            reportedNoSpace = own.hasNoSpace();
+            turn.send(new HeartbeatResponse(status.self(), status.leader(), status.term(), 0, status.lastIndex()));
+        }
     }
 
     @Override
@@ -146,8 +171,13 @@ public final class AutomaticTransfers implements Duty {
         }
     }
 
+    @Override
+    public void handle(Object subject, Turn turn) {
+        request(((GroupOperation.Transfer) subject).target, clock.nanoTime(), turn);
+    }
+
     /** Handles the request of a member to this leader. The member repeats it until the target leads. */
-    public void request(NodeId target, long nowNanos, Turn turn) {
+    private void request(NodeId target, long nowNanos, Turn turn) {
         Event event = nowNanos < nextRequestNanos ? Turn.PROBE : transferOrProbe(target, false, nowNanos, turn);
         if (event instanceof Event.Transfer) {
             nextRequestNanos = nowNanos + REQUEST_PAUSE * turn.electionNanos();

@@ -5,17 +5,16 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.life.Standing;
 import io.jangada.node.observe.Slowness;
 import java.util.function.LongPredicate;
 
 /**
- * Judges whether this node is fit to lead, and reports that to its leader. {@link AutomaticTransfers} acts on it. Only
- * for the thread of the loop.
+ * The fitness of this node to lead. The loop adds it to the answers to heartbeats, and {@link AutomaticTransfers} acts
+ * on it. Only for the thread of the loop.
  */
-public final class Fitness implements Duty {
+public final class Fitness {
     private final Raft raft;
     private final Standing standing;
     private final Slowness slowness;
@@ -29,11 +28,6 @@ public final class Fitness implements Duty {
     private long dueIndex;
     private long progressNanos;
 
-    /** The term in which this node has last reported that it is unfit; 0 if it has reported its recovery since. */
-    private long unfitTerm;
-
-    private boolean reportedNoSpace;
-
     /** @param overloaded tests whether this node has recently rejected a command because of overload */
     public Fitness(Raft raft, Standing standing, Slowness slowness, Applier<?> applier, LongPredicate overloaded) {
         this.raft = raft;
@@ -43,15 +37,10 @@ public final class Fitness implements Duty {
         this.overloaded = overloaded;
     }
 
-    @Override
-    public long run(Turn turn) {
+    /** Takes the current timeout and the progress of the state machine. */
+    void update(Turn turn) {
         timeoutNanos = turn.electionNanos();
-        RaftStatus status = turn.status();
-        observe(status, turn.nowNanos());
-        if (!status.leads()) {
-            reportChange(status, turn);
-        }
-        return WITH_TICKS;
+        observe(turn.status(), turn.nowNanos());
     }
 
     /** Returns the time since which the state machine has had work without progress, or {@link Long#MAX_VALUE}. */
@@ -92,7 +81,7 @@ public final class Fitness implements Duty {
         return slowness;
     }
 
-    private boolean isFit(long nowNanos) {
+    boolean isFit(long nowNanos) {
         return !standing.isOutvoted()
                 && raft.hasAmpleSpace()
                 && !raft.diskStall(nowNanos).isThere()
@@ -100,7 +89,7 @@ public final class Fitness implements Duty {
                 && !slowness.rests(nowNanos);
     }
 
-    private boolean hasNoSpace() {
+    boolean hasNoSpace() {
         return standing.disk().space().level() == SpaceLevel.EXHAUSTED;
     }
 
@@ -121,18 +110,5 @@ public final class Fitness implements Duty {
             return HeartbeatResponse.NO_SPACE;
         }
         return isFit(nowNanos) ? slowness.reportNanos(nowNanos) : Long.MAX_VALUE;
-    }
-
-    /** Reports a change of the fitness without a request, because a busy or idle leader sends no heartbeats. */
-    private void reportChange(RaftStatus status, Turn turn) {
-        long term = isFit(turn.nowNanos()) ? 0 : status.term();
-        // A durable entry shows that the term is durable.
-        if ((term != unfitTerm || hasNoSpace() != reportedNoSpace)
-                && !status.leader().isNone()
-                && raft.termAt(status.persistedIndex()) == status.term()) {
-            unfitTerm = term;
-            reportedNoSpace = hasNoSpace();
-            turn.send(new HeartbeatResponse(status.self(), status.leader(), status.term(), 0, status.lastIndex()));
-        }
     }
 }

@@ -62,7 +62,9 @@ public final class InstanceDriver implements Duty {
     }
 
     /** Observes a read that the core has confirmed. */
-    public void confirmed(Effects.ReadReady read) {
+    @Override
+    public void handle(Object subject, Turn turn) {
+        Effects.ReadReady read = (Effects.ReadReady) subject;
         if (read.requestId() == readId && neededIndex < 0) {
             neededIndex = read.index();
             inbox.wake();

@@ -158,8 +158,9 @@ public final class PeerSurvey implements Duty {
     /**
      * Takes a new address for this node as the confirmation of its move. The next round still looks for an original.
      */
-    public void requested(MembershipChange change) {
-        for (MembershipStep step : change.steps()) {
+    @Override
+    public void handle(Object subject, Turn turn) {
+        for (MembershipStep step : ((MembershipChange) subject).steps()) {
             if (step instanceof MembershipStep.Describe describe && !life.may(InstanceState.May.SEND)) {
                 InstanceReport own = report.current();
                 String address = setup.reader().apply(describe.info().address());

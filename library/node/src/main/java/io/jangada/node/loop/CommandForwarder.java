@@ -11,11 +11,10 @@ import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.SessionChecks;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.request.OpenProposals;
-import io.jangada.node.time.ClockSurvey;
+import io.jangada.node.time.GroupTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,7 @@ public final class CommandForwarder {
     private static final long SESSION_PAUSE_NANOS = 2_000_000;
 
     private final OpenProposals<?> proposals;
-    private final Supplier<ClockSurvey> clocks;
+    private final GroupTime time;
     private final Applier<?> applier;
     private final boolean forwards;
     private final int maxBatchBytes;
@@ -39,10 +38,10 @@ public final class CommandForwarder {
     private long dueNanos = Long.MAX_VALUE;
 
     public CommandForwarder(
-            RaftConfig config, OpenProposals<?> proposals, Applier<?> applier, Supplier<ClockSurvey> clocks) {
+            RaftConfig config, OpenProposals<?> proposals, Applier<?> applier, GroupTime time) {
         this.applier = applier;
         this.proposals = proposals;
-        this.clocks = clocks;
+        this.time = time;
         this.forwards = config.options().forwardProposals();
         this.maxBatchBytes = config.limits().maxAppendBytes();
     }
@@ -92,8 +91,8 @@ public final class CommandForwarder {
         if (!sessions.hasSessions() || !proposals.hasNext(status)) {
             return command -> {};
         }
-        long earliest = sessions.holdsProposals(nowNanos) ? -1 : clocks.get().epochMillis(nowNanos);
-        long latest = earliest + clocks.get().uncertaintyMillis();
+        long earliest = sessions.holdsProposals(nowNanos) ? -1 : time.epochMillis(nowNanos);
+        long latest = earliest + time.uncertaintyMillis();
         long epochMillis =
                 earliest < 0 || earliest == latest ? earliest : sessions.chooseTime(earliest, latest, nowNanos);
         if (epochMillis < 0) {

@@ -22,6 +22,7 @@ import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.RequestErrors;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +50,7 @@ public final class CoreSteps implements Turn {
     private final Inbox<?> inbox;
     private final Clock clock;
     private final UnaryOperator<Message> complete = this::complete;
+    private final Consumer<Object> toDuty = this::passToDuty;
     private NodeConfig config;
     private long nowNanos;
 
@@ -123,6 +125,11 @@ public final class CoreSteps implements Turn {
         executor.send(complete(message));
     }
 
+    @Override
+    public void passToDuty(Object subject) {
+        duties.handle(subject, this);
+    }
+
     /** Adds the replicas to a message, and to an answer to a heartbeat what the core does not know. */
     private Message complete(Message message) {
         return raft.address(
@@ -174,7 +181,7 @@ public final class CoreSteps implements Turn {
         } else {
             status.advance(current);
         }
-        executor.execute(effects, complete, nanos);
+        executor.execute(effects, complete, toDuty, nanos);
         if (changed) {
             changed();
             statusChanged(previous, current);

@@ -10,12 +10,9 @@ import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.life.Connections;
-import io.jangada.node.observe.Meters;
-import io.jangada.node.request.CommandStages;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
 import io.jangada.node.thread.Outbox;
@@ -31,24 +28,13 @@ public final class EffectExecutor<R> {
     private static final long APPLY_BYTES = 4 << 20;
     private static final long MAX_QUEUED_ENTRIES = 10_000;
 
-    /** The workers and duties to which the effects go. */
-    public record Receivers<R>(
-            Journal journal,
-            Applier<R> applier,
-            BackgroundWorker background,
-            ReplicaChecks checks,
-            Consumer<Effects.ReadReady> onRead) {}
-
     private final Raft raft;
     private final Connections connections;
     private final Journal journal;
     private final Applier<R> applier;
     private final BackgroundWorker background;
-    private final ReplicaChecks checks;
-    private final Consumer<Effects.ReadReady> onRead;
     private final OpenRequests<R> requests;
     private final DeferredMessages deferred;
-    private final CommandStages stages;
     private final long maxQueuedBytes;
 
     /** The applied index of the core at the start. The applier reaches it without this class. */
@@ -62,18 +48,16 @@ public final class EffectExecutor<R> {
             NodeConfig config,
             Raft raft,
             Connections connections,
-            Receivers<R> receivers,
-            OpenRequests<R> requests,
-            Meters meters) {
+            Journal journal,
+            Applier<R> applier,
+            BackgroundWorker background,
+            OpenRequests<R> requests) {
         this.raft = raft;
         this.connections = connections;
-        this.journal = receivers.journal;
-        this.applier = receivers.applier;
-        this.background = receivers.background;
-        this.checks = receivers.checks;
-        this.onRead = receivers.onRead;
+        this.journal = journal;
+        this.applier = applier;
+        this.background = background;
         this.requests = requests;
-        this.stages = new CommandStages(meters);
         this.maxQueuedBytes = Math.max(APPLY_BYTES, config.raft().limits().maxTailBytes());
         this.deferred = new DeferredMessages(this::send);
         this.startIndex = raft.status().commitIndex();
@@ -101,8 +85,11 @@ public final class EffectExecutor<R> {
         return passedToApplier - Math.max(startIndex, applier.appliedIndex());
     }
 
-    /** @param complete adds to a message what the core does not know */
-    void execute(Effects effects, UnaryOperator<Message> complete, long nowNanos) {
+    /**
+     * @param complete adds to a message what the core does not know
+     * @param toDuty gets the effects that a duty handles
+     */
+    void execute(Effects effects, UnaryOperator<Message> complete, Consumer<Object> toDuty, long nowNanos) {
         WriteBatch write = effects.write();
         if (write != null) {
             journal.submit(write, outbox);
@@ -133,25 +120,21 @@ public final class EffectExecutor<R> {
         }
         for (int i = 0; i < effects.readReady().size(); i++) {
             requests.reads().confirmed(effects.readReady().get(i));
-            onRead.accept(effects.readReady().get(i));
+            toDuty.accept(effects.readReady().get(i));
         }
         passReachedRequests();
         if (!effects.isRoutine()) {
-            executeRare(effects, nowNanos);
+            executeRare(effects, toDuty, nowNanos);
         }
         connections.update(effects);
     }
 
-    private void executeRare(Effects effects, long nowNanos) {
+    private void executeRare(Effects effects, Consumer<Object> toDuty, long nowNanos) {
         effects.loads().forEach(background::load);
         effects.repairReads().forEach(background::readForRepair);
-        for (var chunk : effects.readChunks()) {
-            if (!checks.holds(chunk)) {
-                background.readChunk(chunk);
-            }
-        }
-        effects.stageChunks()
-                .forEach(chunk -> checks.receivesSnapshot(chunk.snapshot().index()));
+        effects.readChunks().forEach(toDuty);
+        // The duty must know of an arriving snapshot before a piece of it is stored.
+        effects.stageChunks().forEach(chunk -> toDuty.accept(chunk.snapshot()));
         effects.stageChunks().forEach(chunk -> background.stageChunk(chunk, applier.isWitness()));
         effects.refused().forEach(refused -> requests.refused(refused, nowNanos));
         effects.changesRefused().forEach(refused -> requests.changes().refused(refused, nowNanos));
@@ -190,7 +173,7 @@ public final class EffectExecutor<R> {
     private void passToApplier(long toIndex) {
         List<Request.Propose<R>> proposals =
                 requests.proposals().takeCommitted(passedToApplier + 1, toIndex, raft::termAt);
-        stages.committed(proposals);
+        applier.stages().committed(proposals);
         // If the state machine lags far behind, it reads the entries from the disk, so that they do not fill the
         // memory.
         boolean lagging = unapplied() > MAX_QUEUED_ENTRIES || applier.isMemoryShort(maxQueuedBytes);

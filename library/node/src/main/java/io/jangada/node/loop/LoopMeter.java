@@ -2,21 +2,13 @@ package io.jangada.node.loop;
 
 import io.jangada.core.message.Message;
 import io.jangada.node.observe.Meters;
-import io.jangada.node.request.CommandStages;
-import io.jangada.node.request.OpenRequests;
 
 /** Measures the load of the event loop. Only for the thread of the loop. */
 public final class LoopMeter {
     private final Meters meters;
-    private final CommandStages stages;
 
     public LoopMeter(Meters meters) {
         this.meters = meters;
-        this.stages = new CommandStages(meters);
-    }
-
-    void requestsTaken(OpenRequests.Batch<?> batch) {
-        stages.taken(batch);
     }
 
     void messageHandled(Message message, long startNanos) {

@@ -11,9 +11,10 @@ import java.util.OptionalLong;
  * for the methods that are marked as thread-safe.
  */
 public class LoopTimers {
-    private final Raft raft;
+    protected final Raft raft;
     private final CallWatchdog watchdog;
-    private long checkedAtNanos;
+    /** The time of the latest checks. On a host, the first turn after an idle period counts too. */
+    protected long checkedAtNanos;
 
     public LoopTimers(Raft raft, CallWatchdog watchdog) {
         this.raft = raft;

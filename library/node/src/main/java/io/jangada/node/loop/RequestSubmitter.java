@@ -19,8 +19,6 @@ import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.duty.Turn;
-import io.jangada.node.leadership.AutomaticTransfers;
-import io.jangada.node.life.PeerSurvey;
 import io.jangada.node.life.Standing;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
@@ -37,7 +35,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the requests of clients from the inbox, rejects those that cannot succeed, and submits the others to the core.
@@ -52,11 +49,8 @@ public final class RequestSubmitter<R> {
     private final OpenRequests<R> requests;
     private final Applier<R> applier;
     private final Standing standing;
-    private final LoopMeter meter;
     private final CommandAdmission admission;
     private final CommandForwarder commands;
-    private final AutomaticTransfers transfers;
-    private final @Nullable PeerSurvey survey;
     private final Clock clock;
 
     /** The answers that were not sent, in order. If there are too many, the oldest are dropped. */
@@ -68,22 +62,16 @@ public final class RequestSubmitter<R> {
             OpenRequests<R> requests,
             Applier<R> applier,
             Standing standing,
-            LoopMeter meter,
             CommandAdmission admission,
             CommandForwarder commands,
-            AutomaticTransfers transfers,
-            @Nullable PeerSurvey survey,
             Clock clock) {
         this.config = config;
         this.inbox = inbox;
         this.requests = requests;
         this.applier = applier;
         this.standing = standing;
-        this.meter = meter;
         this.admission = admission;
         this.commands = commands;
-        this.transfers = transfers;
-        this.survey = survey;
         this.clock = clock;
     }
 
@@ -129,7 +117,7 @@ public final class RequestSubmitter<R> {
         long nowNanos = clock.nanoTime();
         takeOrdered(REQUESTS_PER_TURN, command -> take(command, batch, turn), requests::addBarrier);
         takeReads(batch, turn, nowNanos);
-        meter.requestsTaken(batch);
+        applier.stages().taken(batch);
         submit(batch, turn);
         takeOperations(turn);
         return true;
@@ -212,8 +200,8 @@ public final class RequestSubmitter<R> {
                 turn.step(next.event());
             } else if (requests.hasRoomForOperation()) {
                 requests.add(next);
-                if (next instanceof GroupOperation.Change change && survey != null) {
-                    survey.requested(change.change);
+                if (next instanceof GroupOperation.Change change) {
+                    turn.passToDuty(change.change);
                 }
                 submit(next, turn);
             } else {
@@ -284,7 +272,7 @@ public final class RequestSubmitter<R> {
             read.future.thenRun(() -> inbox.report(again));
             inbox.offer(read);
         } else if (status.leads()) {
-            transfers.request(transfer.target, clock.nanoTime(), turn);
+            turn.passToDuty(transfer);
         } else {
             turn.send(status.leader(), new Notice.Transfer(status.term(), transfer.target));
         }

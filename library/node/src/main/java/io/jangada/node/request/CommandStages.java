@@ -3,14 +3,17 @@ package io.jangada.node.request;
 import io.jangada.node.observe.CommandBatchEvent;
 import io.jangada.node.observe.Meters;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Measures the stages of the commands of this node's clients, once for each batch: for the metrics listeners and for
- * JFR. Without both, it does nothing.
+ * JFR. Without both, it does nothing. Thread-safe.
  */
 public final class CommandStages {
     private final Meters meters;
+    /** The JFR event of each open batch, by its first command. */
+    private final Map<Request.Propose<?>, CommandBatchEvent> events = new ConcurrentHashMap<>();
 
     public CommandStages(Meters meters) {
         this.meters = meters;
@@ -36,7 +39,8 @@ public final class CommandStages {
             event.commands = commands.size();
             event.queueTime = nanos;
             event.begin();
-            first.batch = event;
+            events.put(first, event);
+            first.future.whenComplete((result, failure) -> events.remove(first));
         }
     }
 
@@ -48,10 +52,10 @@ public final class CommandStages {
         long nowNanos = meters.nanoTime();
         long nanos = nowNanos - commands.get(0).changedAtNanos;
         meters.each(listener -> listener.commandsCommitted(commands.size(), nanos));
-        for (Request.Propose<?> command : commands) {
-            CommandBatchEvent event = command.batch;
+        for (int i = 0; i < commands.size() && !events.isEmpty(); i++) {
+            CommandBatchEvent event = events.get(commands.get(i));
             if (event != null) {
-                event.replicationTime = nowNanos - command.changedAtNanos;
+                event.replicationTime = nowNanos - commands.get(i).changedAtNanos;
             }
         }
     }
@@ -69,7 +73,8 @@ public final class CommandStages {
     }
 
     /** Ends the JFR event of a command that has a result. */
-    public static void end(@Nullable CommandBatchEvent event) {
+    public void end(Request.Propose<?> command) {
+        CommandBatchEvent event = events.isEmpty() ? null : events.remove(command);
         if (event != null) {
             event.commit();
         }

@@ -19,66 +19,31 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Determines the time that a majority of the voters has reached, for the commands of sessions. A command with a later
- * time would expire the sessions of all other clients. Only for the thread of the loop.
- *
- * <p>The node asks before its first command, after its clock has jumped forward, and from time to time.
- */
+/** The duty that compares the clocks of the voters, when the {@link GroupTime} needs it. */
 public final class ClockSurvey implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(ClockSurvey.class);
-    private static final long TOLERANCE_MILLIS = 1_000;
-    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    private final GroupTime time;
     private final Clock clock;
     private final Inbox<?> inbox;
     private final Map<NodeId, Long> answers = new HashMap<>();
     private long number;
-    private boolean asks;
-    private boolean known;
     /** Succeeds if a quorum is reachable. Its silence then shows older releases, whatever the transport reports. */
     private @Nullable CompletableFuture<?> read;
-    /** The clocks of this node at the start of the latest survey. */
-    private long startNanos;
+    /** The start of the survey that {@link #number} identifies. */
+    private GroupTime.@Nullable Start start;
 
-    private long startMillis;
     private long askAtNanos;
-    private long aheadMillis;
-    /** The part of {@link #aheadMillis} that a majority of all voters shows. */
-    private long provenMillis;
 
-    public ClockSurvey(Clock clock, Inbox<?> inbox, long firstNumber) {
+    public ClockSurvey(GroupTime time, Clock clock, Inbox<?> inbox, long firstNumber) {
+        this.time = time;
         this.clock = clock;
         this.inbox = inbox;
         this.number = firstNumber;
-    }
-
-    /** Returns how much later than {@link #epochMillis} the time can be, because no majority agrees on it. */
-    public long uncertaintyMillis() {
-        return aheadMillis - provenMillis;
-    }
-
-    /** Returns the time in milliseconds since 1970, or -1 until the other voters have answered. */
-    public long epochMillis(long nowNanos) {
-        long ownMillis = clock.epochMillis();
-        long jumpMillis = ownMillis - startMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
-        boolean jumped = (aheadMillis == 0 ? jumpMillis : Math.abs(jumpMillis)) > TOLERANCE_MILLIS;
-        if (jumped || (!asks && (!known || nowNanos - startNanos > REPEAT_NANOS))) {
-            known &= !jumped;
-            asks = true;
-            number++;
-            answers.clear();
-            startNanos = nowNanos;
-            startMillis = ownMillis;
-            askAtNanos = nowNanos;
-            inbox.wake();
-        }
-        return known ? Math.max(0, ownMillis - aheadMillis) : -1;
     }
 
     @Override
@@ -93,8 +58,17 @@ public final class ClockSurvey implements Duty {
 
     @Override
     public long run(Turn turn) {
-        if (!asks) {
+        GroupTime.Start open = time.openSurvey();
+        if (open == null) {
             return NEVER;
+        }
+        long startNanos = open.nanos();
+        long startMillis = open.millis();
+        if (!open.equals(start)) {
+            start = open;
+            number++;
+            answers.clear();
+            askAtNanos = startNanos;
         }
         answers.put(turn.self(), startMillis);
         List<NodeId> voters = new ArrayList<>(turn.members().voters());
@@ -107,19 +81,18 @@ public final class ClockSurvey implements Duty {
                 .sorted()
                 .toList();
         long confirming = times.stream()
-                .filter(time -> time >= startMillis - TOLERANCE_MILLIS)
+                .filter(millis -> millis >= startMillis - GroupTime.TOLERANCE_MILLIS)
                 .count();
         boolean complete = 2 * confirming > voters.size() || times.size() == voters.size();
         if (complete
                 || (turn.nowNanos() - startNanos >= turn.electionNanos() && (answers.size() > 1 || reachesQuorum))) {
-            conclude(times.isEmpty() ? 0 : startMillis - times.get((times.size() - 1) / 2), turn);
             int majority = voters.size() / 2 + 1;
             long proven = times.size() < majority ? 0 : startMillis - times.get(majority - 1);
-            provenMillis = aheadMillis - proven <= TOLERANCE_MILLIS ? aheadMillis : Math.max(0, proven);
+            conclude(times.isEmpty() ? 0 : startMillis - times.get((times.size() - 1) / 2), proven, turn);
         } else if (turn.nowNanos() - startNanos >= turn.electionNanos()) {
-            asks = false;
+            time.surveyFailed();
         } else if (turn.nowNanos() >= askAtNanos) {
-            if (!known && askAtNanos != startNanos && (read == null || read.isCompletedExceptionally())) {
+            if (time.epochMillis(turn.nowNanos()) < 0 && askAtNanos != startNanos && (read == null || read.isCompletedExceptionally())) {
                 var probe =
                         new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, turn.nowNanos() + turn.patienceNanos());
                 read = inbox.offer(probe) ? probe.future : null;
@@ -128,20 +101,18 @@ public final class ClockSurvey implements Duty {
             voters.removeAll(answers.keySet());
             voters.forEach(voter -> StatePeers.send(turn, voter, Kind.CLOCK_QUERY, number, 0, 0));
         }
-        return asks ? askAtNanos : NEVER;
+        return time.needsSurvey() ? askAtNanos : NEVER;
     }
 
-    private void conclude(long differenceMillis, Turn turn) {
-        if (differenceMillis > aheadMillis + TOLERANCE_MILLIS) {
+    private void conclude(long differenceMillis, long provenMillis, Turn turn) {
+        if (differenceMillis > time.aheadMillis() + GroupTime.TOLERANCE_MILLIS) {
             LOG.warn(
                     inGroup("the clock of node {} is {} ms ahead of other voters, so sessions can use their time."
                             + " Synchronize the clocks"),
                     turn.self(),
                     differenceMillis);
         }
-        aheadMillis = differenceMillis > TOLERANCE_MILLIS ? differenceMillis : 0;
-        known = true;
+        time.surveyed(differenceMillis, provenMillis);
         read = null;
-        asks = false;
     }
 }

@@ -33,11 +33,10 @@ class DutiesTest {
         }
         work();
 
-        assertThat(visited).containsExactlyInAnyOrder("AutomaticTransfers", "Fitness", "Lateness");
+        assertThat(visited).containsExactlyInAnyOrder("AutomaticTransfers", "Lateness");
         assertThat(created)
                 .containsExactlyInAnyOrder(
                         "AutomaticTransfers",
-                        "Fitness",
                         "InstanceDriver",
                         "Lateness",
                         "ReplicaChecks");

@@ -26,23 +26,18 @@ import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.Stores;
-import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.compare.LocalDigests;
-import io.jangada.node.compare.ReplicaChecks;
-import io.jangada.node.compare.VersionSurvey;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.folder.FolderMarks;
 import io.jangada.node.life.Connections;
-import io.jangada.node.life.Standing;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
-import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,27 +92,9 @@ public final class EffectHarness {
                 config.withSnapshots(SnapshotPolicy.ON_REQUEST), machine, recovery, raft.membershipAt(0), inbox, used);
         Connections connections =
                 new Connections(config.group(), raft, ports.transport(), inbox, (notice, outbox) -> false);
-        Standing standing = new Standing(raft, null, marks, connections, applier, Runnable::run, nowNanos);
-        var parts = new ReplicaChecks.Parts(
-                inbox,
-                snapshots,
-                observers,
-                new CallbackExecutor(null),
-                new ComparisonBudget(),
-                marks,
-                ports.clock(),
-                standing.status(),
-                background::readChunk);
-        ReplicaChecks checks = new ReplicaChecks(() -> config, digests, parts, () -> new VersionSurvey(0, 1), 1);
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
-        executor = new EffectExecutor<>(
-                config,
-                raft,
-                connections,
-                new EffectExecutor.Receivers<>(journal, applier, background, checks, read -> {}),
-                requests,
-                meters);
+        executor = new EffectExecutor<>(config, raft, connections, journal, applier, background, requests);
     }
 
     private Transport transport() {
@@ -152,8 +129,14 @@ public final class EffectHarness {
     public void carryOut(Effects effects) {
         Outbox outbox = new Outbox();
         executor.handOverTo(outbox);
-        executor.execute(effects, message -> message, nowNanos);
+        executor.execute(effects, message -> message, this::handle, nowNanos);
         outbox.handOver();
+    }
+
+    private void handle(Object effect) {
+        if (effect instanceof Effects.ReadChunk chunk) {
+            background.readChunk(chunk);
+        }
     }
 
     public void runAll() {

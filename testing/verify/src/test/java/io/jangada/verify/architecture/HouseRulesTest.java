@@ -36,6 +36,7 @@ final class HouseRulesTest {
                 Named.of("no late callbacks in the node", NodeShapeRules.NO_LATE_CALLBACKS),
                 Named.of("no thread-locals", NodeShapeRules.NO_THREAD_LOCALS),
                 Named.of("no part knows the node", NodeShapeRules.NO_PART_KNOWS_THE_NODE),
+                Named.of("the loop knows no duty", NodeShapeRules.THE_LOOP_KNOWS_NO_DUTY),
                 Named.of("one rule starts automatic transfers", HouseRules.ONE_RULE_STARTS_TRANSFERS),
                 Named.of("no package cycles", HouseRules.NO_PACKAGE_CYCLES),
                 Named.of("few fields", HouseRules.FEW_FIELDS),

@@ -66,6 +66,14 @@ final class NodeShapeRules {
             .haveNameMatching("io\\.jangada\\.node\\.(LocalNode(\\$.*)?|NodeWiring)")
             .because("the node connects its parts, and they do not call it");
 
+    static final ArchRule THE_LOOP_KNOWS_NO_DUTY = noClasses()
+            .that()
+            .haveNameMatching("io\\.jangada\\.node\\.(loop\\..*|host\\.HostedLoop(\\$.*)?)")
+            .should()
+            .dependOnClassesThat()
+            .implement("io.jangada.node.duty.Duty")
+            .because("a duty gets its input by type, and the loop reads only values");
+
     private NodeShapeRules() {}
 
     private static JavaClass outermost(JavaClass type) {
