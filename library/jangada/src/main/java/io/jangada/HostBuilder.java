@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and starts one {@link RaftHost}. Required are {@link #self} and {@link #directory}. Not thread-safe. */
@@ -226,18 +227,12 @@ public final class HostBuilder {
             Transport transport = endpoint.open(defaults, catalog.incarnation());
             opened.add(transport::close);
             boolean nests = endpoint.isCustom() && !(transport instanceof TcpTransport);
-            SharedTransport shared = environment.share(self, new HostTransport(transport, nests), defaults.timing);
+            SharedTransport.Parts parts = sharedParts(memory, transport, log, catalog);
+            SharedTransport shared = environment.share(self, new HostTransport(transport, nests), defaults.timing, parts);
             opened.add(shared::close);
             shared.spreadLeaders(spreadsLeaders);
-            shared.limitMemory(memory);
-            if (transport instanceof TcpTransport tcp) {
-                tcp.limitQueues(memory / 4);
-                shared.reserveMemory(memory / 4, tcp::queuedBytes);
-            }
-            shared.referTo(catalog::lastMembersOf);
             log.onOverBudget(shared::shrinkLog);
-            shared.writeWith(log::runExclusively);
-            log.onRemoval(shared.reclaimWith(log::reclaim));
+            log.onRemoval(shared::wakeJournal);
             RaftHost host = new RaftHost(
                     new HostParts(
                             endpoint.cluster,
@@ -263,6 +258,18 @@ public final class HostBuilder {
             opened.closeAfter(e);
             throw e;
         }
+    }
+
+    /** Gives a quarter of the memory to the send queues of TCP. */
+    private static SharedTransport.Parts sharedParts(long memory, Transport transport, SharedLog log, GroupCatalog catalog) {
+        long queueBytes = 0;
+        LongSupplier queued = () -> 0;
+        if (transport instanceof TcpTransport tcp) {
+            queueBytes = memory / 4;
+            queued = tcp::queuedBytes;
+            tcp.limitQueues(queueBytes);
+        }
+        return new SharedTransport.Parts(memory, queueBytes, queued, log::runExclusively, log::reclaim, catalog::lastMembersOf);
     }
 
     private long checkedMemoryBytes() {

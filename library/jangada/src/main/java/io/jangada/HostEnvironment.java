@@ -52,7 +52,7 @@ public interface HostEnvironment extends AutoCloseable {
     long newIncarnation();
 
     /** Shares the transport of the host, and starts the heartbeats. Called once. */
-    SharedTransport share(NodeId self, Transport transport, Timing timing);
+    SharedTransport share(NodeId self, Transport transport, Timing timing, SharedTransport.Parts parts);
 
     /** Runs the workers of a node until it is closed. */
     void start(LocalNode<?> node);

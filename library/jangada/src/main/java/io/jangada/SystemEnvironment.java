@@ -112,8 +112,8 @@ record SystemEnvironment(@Nullable Path path, Map<GroupId, Disk> inMemory, Worke
     }
 
     @Override
-    public SharedTransport share(NodeId self, Transport transport, Timing timing) {
-        return SharedTransport.start(self, transport, timing, pool, clock());
+    public SharedTransport share(NodeId self, Transport transport, Timing timing, SharedTransport.Parts parts) {
+        return SharedTransport.start(self, transport, timing, parts, pool, clock());
     }
 
     @Override

@@ -142,8 +142,8 @@ final class ClockDriftTest {
         }
 
         @Override
-        public SharedTransport share(NodeId self, Transport transport, Timing timing) {
-            SharedTransport shared = SharedTransport.assemble(self, transport, timing, clock(), id);
+        public SharedTransport share(NodeId self, Transport transport, Timing timing, SharedTransport.Parts parts) {
+            SharedTransport shared = SharedTransport.assemble(self, transport, timing, parts, clock(), id);
             workers.addAll(shared.workers());
             return shared;
         }

@@ -183,8 +183,8 @@ final class SimulatedHost {
         }
 
         @Override
-        public SharedTransport share(NodeId self, Transport transport, Timing timing) {
-            SharedTransport shared = SharedTransport.assemble(self, transport, timing, clock(), newSeed());
+        public SharedTransport share(NodeId self, Transport transport, Timing timing, SharedTransport.Parts parts) {
+            SharedTransport shared = SharedTransport.assemble(self, transport, timing, parts, clock(), newSeed());
             shared.workers().forEach(worker -> drive(worker, () -> true));
             return shared;
         }

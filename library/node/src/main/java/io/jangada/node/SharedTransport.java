@@ -38,6 +38,30 @@ public final class SharedTransport implements AutoCloseable {
     /** The group id of the shared heartbeats. No node can use it. */
     public static final GroupId HOST_GROUP = HostHeartbeats.GROUP;
 
+    /**
+     * The memory, the shared log and the catalog of a host.
+     *
+     * @param memoryBytes the limit for the requests, messages and entries of all groups
+     * @param queueBytes the part of that limit for the send queues of the transport, which must stay within it
+     * @param queuedBytes returns the current size of those queues. It must be thread-safe
+     * @param exclusively runs the writes and syncs of each step of the journal, on the calling thread
+     * @param reclaim frees space of the shared log after each step of the journal, like {@link Worker#runOnce}
+     * @param lastMembers returns the last members of a group that this host has removed, or else
+     *     {@link Membership#NONE}. Replicas without a leader on other hosts get them. It must not block
+     */
+    public record Parts(
+            long memoryBytes,
+            long queueBytes,
+            LongSupplier queuedBytes,
+            Executor exclusively,
+            LongUnaryOperator reclaim,
+            Function<GroupId, Membership> lastMembers) {
+
+        /** No memory limit, no shared log and no catalog. */
+        public static final Parts NONE =
+                new Parts(Long.MAX_VALUE, 0, () -> 0, Runnable::run, now -> Long.MAX_VALUE, group -> Membership.NONE);
+    }
+
     private final Transport transport;
     private final HostedGroups groups;
     private final HostHeartbeats heartbeats;
@@ -45,18 +69,18 @@ public final class SharedTransport implements AutoCloseable {
     private final LeaderPlacement leaders;
     private volatile List<WorkerRunner> runners = List.of();
 
-    private SharedTransport(NodeId self, Transport transport, Timing timing, Clock clock, long seed) {
+    private SharedTransport(NodeId self, Transport transport, Timing timing, Parts parts, Clock clock, long seed) {
         this.transport = transport;
-        this.groups = new HostedGroups(clock);
-        this.heartbeats = new HostHeartbeats(self, transport, timing, clock, groups, seed);
+        this.groups = new HostedGroups(parts, clock);
+        this.heartbeats = new HostHeartbeats(self, transport, timing, clock, groups, parts.lastMembers, seed);
         this.leaders = new LeaderPlacement(heartbeats, groups, seed);
         this.members = new HostMembers(transport, heartbeats::members);
         transport.register(HOST_GROUP, heartbeats);
     }
 
     /** Starts the heartbeats. All nodes must have this identity, timing, pool and clock. */
-    public static SharedTransport start(NodeId self, Transport transport, Timing timing, WorkerPool pool, Clock clock) {
-        SharedTransport shared = assemble(self, transport, timing, clock, new SecureRandom().nextLong());
+    public static SharedTransport start(NodeId self, Transport transport, Timing timing, Parts parts, WorkerPool pool, Clock clock) {
+        SharedTransport shared = assemble(self, transport, timing, parts, clock, new SecureRandom().nextLong());
         // The heartbeats have their own thread. If they waited for busy groups, all idle groups would start elections.
         shared.runners = List.of(
                 pool.threads.runnerFor(new PeriodicWorker(shared.groups), SharedThreads.Kind.LOOP, clock),
@@ -72,9 +96,9 @@ public final class SharedTransport implements AutoCloseable {
      *
      * @param seed must differ between runs
      */
-    public static SharedTransport assemble(NodeId self, Transport transport, Timing timing, Clock clock, long seed) {
+    public static SharedTransport assemble(NodeId self, Transport transport, Timing timing, Parts parts, Clock clock, long seed) {
         return new SharedTransport(
-                requireNonNull(self, "self"), transport, requireNonNull(timing, "timing"), clock, seed);
+                requireNonNull(self, "self"), transport, requireNonNull(timing, "timing"), parts, clock, seed);
     }
 
     /** Returns the workers that send the heartbeats, check the groups, write their log and move their leaders. */
@@ -90,45 +114,9 @@ public final class SharedTransport implements AutoCloseable {
         return new GroupTransport(group, transport, groups, heartbeats, members);
     }
 
-    /** Limits the memory for the requests, messages and entries of all groups. There is no limit by default. */
-    public void limitMemory(long bytes) {
-        groups.memory().limitTo(bytes);
-    }
-
-    /**
-     * Reserves a part of the {@linkplain #limitMemory limit} for the send queues of the transport, which must stay
-     * within it.
-     *
-     * @param inUse returns the current size of the queues, for {@link #memory}. It must be thread-safe
-     */
-    public void reserveMemory(long bytes, LongSupplier inUse) {
-        groups.memory().reserve(bytes, inUse);
-    }
-
-    /**
-     * Makes the journal of the host free the space of the shared log after each of its steps.
-     *
-     * @param work gets the time, and returns a deadline as {@link Worker#runOnce} does
-     * @return a callback that requests a step
-     */
-    public Runnable reclaimWith(LongUnaryOperator work) {
-        groups.journal().reclaimWith(work);
-        return groups.journal()::wake;
-    }
-
-    /**
-     * Makes the journal of the host pass the writes and syncs of each step to an executor, which must run them at once.
-     */
-    public void writeWith(Executor exclusively) {
-        groups.journal().writeWith(exclusively);
-    }
-
-    /**
-     * Sets the function that returns the last members of a group that this host has removed, or else
-     * {@link Membership#NONE}. Replicas without a leader on other hosts get them. The function must not block.
-     */
-    public void referTo(Function<GroupId, Membership> lastMembers) {
-        heartbeats.referTo(lastMembers);
+    /** Requests a step of the journal, so that it frees space of the shared log. */
+    public void wakeJournal() {
+        groups.journal().wake();
     }
 
     /** Makes a running group remove the entries that it can, with a snapshot if that is worthwhile. Never blocks. */

@@ -241,8 +241,8 @@ final class SteppedHosts implements BenchedNode {
         }
 
         @Override
-        public SharedTransport share(NodeId self, Transport transport, Timing timing) {
-            SharedTransport shared = SharedTransport.assemble(self, transport, timing, clock, newSeed());
+        public SharedTransport share(NodeId self, Transport transport, Timing timing, SharedTransport.Parts parts) {
+            SharedTransport shared = SharedTransport.assemble(self, transport, timing, parts, clock, newSeed());
             shared.workers().forEach(this::run);
             return shared;
         }

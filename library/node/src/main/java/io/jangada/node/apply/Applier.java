@@ -230,7 +230,7 @@ public final class Applier<R> extends SignalledWorker {
 
     private void submit(ApplyQueue.Work<R> work, @Nullable Outbox outbox) {
         queue.add(work);
-        Outbox.wake(signal, outbox);
+        signal.raise(outbox);
     }
 
     /**

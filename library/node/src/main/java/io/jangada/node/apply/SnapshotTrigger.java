@@ -103,8 +103,7 @@ final class SnapshotTrigger {
 
     /** Requests a snapshot. All requests that arrive before it is begun share it. Thread-safe. */
     CompletableFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
-        RequestFuture<SnapshotMeta> future = new RequestFuture<>();
-        future.attach(callbacks, null);
+        RequestFuture<SnapshotMeta> future = new RequestFuture<>(callbacks, null);
         enqueue(future);
         wake.run();
         return future;

@@ -102,8 +102,7 @@ public final class ReplicaChecks implements Duty {
     /** After a linearizable read, this node has all earlier commands and members. The read fails on a stopped node. */
     private <T> CompletableFuture<T> afterRead(
             long deadlineNanos, Consumer<Request.Read<?>> reader, BiConsumer<RequestFuture<T>, Turn> work) {
-        RequestFuture<T> future = new RequestFuture<>();
-        future.attach(parts.callbacks, null);
+        RequestFuture<T> future = new RequestFuture<>(parts.callbacks, null);
         if (calls.size() >= MAX_WAITING) {
             future.fail(RequestErrors.overloaded());
             return future;
@@ -113,7 +112,7 @@ public final class ReplicaChecks implements Duty {
         long limitNanos =
                 parts.clock.nanoTime() + RequestArguments.nanos(config.get().requestTimeout());
         Request.Read<Boolean> read =
-                new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, Math.min(deadlineNanos, limitNanos));
+                new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, Math.min(deadlineNanos, limitNanos), new RequestFuture<>(parts.callbacks, null));
         reader.accept(read);
         read.future.whenComplete((done, failure) -> {
             if (failure == null) {

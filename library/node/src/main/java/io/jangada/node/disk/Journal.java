@@ -96,13 +96,13 @@ public final class Journal extends SignalledWorker {
     /** Queues a batch. Called by the loop. The core's limit for uncommitted bytes bounds the queue. */
     public void submit(WriteBatch batch, Outbox outbox) {
         queue.add(batch);
-        outbox.wake(signal);
+        signal.raise(outbox);
     }
 
     /** Records that the log is committed up to this index. Called by the loop. */
     public void committed(long index, Outbox outbox) {
         if (checkpoints.committed(index)) {
-            outbox.wake(signal);
+            signal.raise(outbox);
         }
     }
 

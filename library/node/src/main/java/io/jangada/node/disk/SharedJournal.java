@@ -25,33 +25,24 @@ public final class SharedJournal extends Rounds {
 
     private final RecentDelays syncs = new RecentDelays();
     private final Clock time;
-
-    private volatile LongUnaryOperator reclaim = nowNanos -> Long.MAX_VALUE;
-    private volatile Executor exclusively = Runnable::run;
+    private final Executor exclusively;
+    private final LongUnaryOperator reclaim;
 
     /** The group that has written last, and the time at which the log counts as idle. */
     private @Nullable Member lastWriter;
 
     private long idleAtNanos = Long.MAX_VALUE;
 
-    public SharedJournal(Clock clock) {
+    /** See {@code SharedTransport.Parts} for the arguments. */
+    public SharedJournal(Clock clock, Executor exclusively, LongUnaryOperator reclaim) {
         super("journal", clock);
         this.time = clock;
+        this.exclusively = exclusively;
+        this.reclaim = reclaim;
     }
 
     RecentDelays syncs() {
         return syncs;
-    }
-
-    /** Sets the work that ends each round. It gets the time, and returns a deadline as {@link #runOnce} does. */
-    public void reclaimWith(LongUnaryOperator work) {
-        reclaim = work;
-        wake();
-    }
-
-    /** Sets the executor for the writes and syncs of each round. It must run them on the calling thread. */
-    public void writeWith(Executor executor) {
-        exclusively = executor;
     }
 
     @Override

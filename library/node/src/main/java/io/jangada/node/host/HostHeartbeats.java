@@ -68,7 +68,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     private long nextNanos;
     private long nextTableNanos;
     private long nextNoticeNanos;
-    private volatile Function<GroupId, Membership> lastMembers = group -> Membership.NONE;
+    private final Function<GroupId, Membership> lastMembers;
     private long reportedLagNanos;
     private LeaderPolicy reportedPolicy = LeaderPolicy.PASSIVE;
     /** The changed groups that are not in a version yet. An error can interrupt an update. */
@@ -79,13 +79,14 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
 
     /** @param seed must differ between runs, so that no peer keeps the table of the previous run */
     public HostHeartbeats(
-            NodeId self, Transport transport, Timing timing, Clock clock, HostedGroups groups, long seed) {
+            NodeId self, Transport transport, Timing timing, Clock clock, HostedGroups groups, Function<GroupId, Membership> lastMembers, long seed) {
         super("heartbeats");
         this.self = self;
         this.transport = transport;
         this.timing = timing;
         this.clock = clock;
         this.groups = groups;
+        this.lastMembers = lastMembers;
         this.table = new RowTable(self);
         // Releases before 0.7.0 have positive versions.
         this.history = new RowHistory(Long.MIN_VALUE / 4 * 3 + (seed >>> 2));
@@ -98,11 +99,6 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     /** Sets the hosts that share a group with this one. Thread-safe. */
     public void members(Set<NodeId> hosts) {
         members = Set.copyOf(hosts);
-    }
-
-    /** Sets the source of the last members of removed groups. Thread-safe. */
-    public void referTo(Function<GroupId, Membership> source) {
-        lastMembers = source;
     }
 
     private PeerHost add(NodeId host) {

@@ -7,6 +7,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.SharedTransport;
 import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.disk.SharedJournal;
 import io.jangada.node.memory.HostMemory;
@@ -36,7 +37,7 @@ public final class HostedGroups extends SignalledWorker {
     private final Set<GroupId> unfit = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
     private final ComparisonBudget budget = new ComparisonBudget();
-    private final HostMemory memory = new HostMemory();
+    private final HostMemory memory;
     private final SharedJournal journal;
     private final LoopLag loopLag;
     private long nextNanos;
@@ -44,9 +45,10 @@ public final class HostedGroups extends SignalledWorker {
     private boolean wasReady;
     private long passes;
 
-    public HostedGroups(Clock clock) {
+    public HostedGroups(SharedTransport.Parts parts, Clock clock) {
         super("groups");
-        journal = new SharedJournal(clock);
+        memory = new HostMemory(parts.memoryBytes(), parts.queueBytes(), parts.queuedBytes());
+        journal = new SharedJournal(clock, parts.exclusively(), parts.reclaim());
         nextNanos = clock.nanoTime();
         loopLag = new LoopLag(nextNanos);
     }

@@ -9,6 +9,7 @@ import io.jangada.node.duty.Turn;
 import io.jangada.node.folder.FolderMarks;
 import io.jangada.node.folder.FolderMarks.Mark;
 import io.jangada.node.request.GroupOperation;
+import io.jangada.node.request.RequestFuture;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -134,7 +135,7 @@ final class PeerQuestions {
             long nanos = PeerSurvey.INTERVAL_NANOS;
             parts.inbox()
                     .offer(new GroupOperation.Transfer(
-                            own.id(), true, nanos, parts.clock().nanoTime() + nanos));
+                            own.id(), true, nanos, parts.clock().nanoTime() + nanos, new RequestFuture<>()));
         }
     }
 }

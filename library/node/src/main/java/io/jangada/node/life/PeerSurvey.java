@@ -31,6 +31,7 @@ import io.jangada.node.folder.FolderMarks.Mark;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
+import io.jangada.node.request.RequestFuture;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -439,7 +440,7 @@ public final class PeerSurvey implements Duty {
         if (!steps.isEmpty()) {
             MembershipChange change =
                     new MembershipChange(steps, own.lineage().latest().index(), false);
-            parts.inbox.offer(new GroupOperation.Change(change, parts.clock.nanoTime() + INTERVAL_NANOS));
+            parts.inbox.offer(new GroupOperation.Change(change, parts.clock.nanoTime() + INTERVAL_NANOS, new RequestFuture<>()));
         }
     }
 

@@ -10,6 +10,7 @@ import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
+import io.jangada.core.model.Invariants;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
@@ -174,6 +175,9 @@ public final class CoreSteps implements Turn {
         }
         RaftStatus previous = status.raft();
         RaftStatus current = raft.status();
+        Invariants.require(
+                current.term() >= previous.term() && current.commitIndex() >= previous.commitIndex(),
+                "the term or the commit index has fallen");
         boolean changed = !reports.isReported(previous, current, raft);
         // Before the effects, so that the caller of a request that they complete sees its result in the status.
         if (changed) {

@@ -1,6 +1,7 @@
 package io.jangada.node.loop;
 
 import io.jangada.core.message.Message;
+import io.jangada.core.model.Invariants;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 
@@ -44,7 +45,8 @@ final class DeferredMessages {
 
     /** Sends the messages that depend only on writes up to this sequence number. */
     void persisted(long sequence) {
-        persistedSequence = Math.max(persistedSequence, sequence);
+        Invariants.require(sequence >= persistedSequence, "the journal reports its writes out of order");
+        persistedSequence = sequence;
         for (Deferred next = waiting.peek();
                 next != null && next.afterSequence <= persistedSequence;
                 next = waiting.peek()) {

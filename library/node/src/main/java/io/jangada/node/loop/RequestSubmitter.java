@@ -125,18 +125,25 @@ public final class RequestSubmitter<R> {
 
     /** Takes commands and barriers in their order, until the limit is reached. Never divides a batch. */
     private void takeOrdered(int limit, Consumer<Request.Propose<R>> commands, Consumer<Request.Read<?>> barriers) {
-        Inbox.Ordered<R> next = inbox.pollProposal();
-        for (int taken = 1; next != null; taken++) {
-            Inbox.Ordered<R> following = null;
+        int taken = 0;
+        for (Inbox.Ordered<R> next = inbox.pollProposal();
+                next != null;
+                next = taken < limit ? inbox.pollProposal() : null) {
             if (next instanceof Request.Propose<R> command) {
-                following = command.takeNext();
+                taken++;
                 inbox.count(-1, -command.weight);
                 commands.accept(command);
+            } else if (next instanceof Inbox.Commands<R> batch) {
+                taken += batch.all().size();
+                for (Request.Propose<R> command : batch.all()) {
+                    inbox.count(-1, -command.weight);
+                    commands.accept(command);
+                }
             } else if (next instanceof Inbox.Barrier<R> barrier) {
+                taken++;
                 inbox.count(-1, 0);
                 barriers.accept(barrier.read());
             }
-            next = following == null && taken < limit ? inbox.pollProposal() : following;
         }
     }
 

@@ -21,18 +21,15 @@ public final class HostMemory {
     private final AtomicLong usedBytes = new AtomicLong();
     private final LongAdder rejectedRequests = new LongAdder();
     private final LongAdder droppedMessages = new LongAdder();
-    private volatile long limitBytes = Long.MAX_VALUE;
-    private volatile long reservedBytes;
-    private volatile LongSupplier reservedInUse = () -> 0;
+    private final long limitBytes;
+    private final long reservedBytes;
+    private final LongSupplier reservedInUse;
 
-    public void limitTo(long bytes) {
-        limitBytes = bytes;
-    }
-
-    /** Takes a part of the limit away from the groups. The levels apply to the rest. */
-    public void reserve(long bytes, LongSupplier inUse) {
-        reservedBytes = bytes;
-        reservedInUse = inUse;
+    /** @param reservedBytes the part of the limit that the groups cannot use. The levels apply to the rest */
+    public HostMemory(long limitBytes, long reservedBytes, LongSupplier reservedInUse) {
+        this.limitBytes = limitBytes;
+        this.reservedBytes = reservedBytes;
+        this.reservedInUse = reservedInUse;
     }
 
     void requestRejected() {

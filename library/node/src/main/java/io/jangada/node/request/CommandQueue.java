@@ -1,5 +1,8 @@
 package io.jangada.node.request;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.node.request.Request.Propose.State;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,18 +10,38 @@ import org.jspecify.annotations.Nullable;
  * while a later one may still take effect, and so do all new ones.
  */
 final class CommandQueue<R> {
-    private Request.@Nullable Propose<R> first;
-    private Request.@Nullable Propose<R> last;
-    private Request.@Nullable Propose<R> lastSubmitted;
+    /** The place of a command in the queue. */
+    static final class Link<R> {
+        private final Request.Propose<R> command;
+        private @Nullable Link<R> earlier;
+        private @Nullable Link<R> later;
+
+        private Link(Request.Propose<R> command, @Nullable Link<R> earlier) {
+            this.command = command;
+            this.earlier = earlier;
+        }
+    }
+
+    private @Nullable Link<R> first;
+    private @Nullable Link<R> last;
+    private @Nullable Link<R> lastSubmitted;
     /** The number of held commands before {@link #lastSubmitted}. */
     private int gaps;
 
+    private Request.@Nullable Propose<R> commandAt(@Nullable Link<R> link) {
+        return link == null ? null : link.command;
+    }
+
     Request.@Nullable Propose<R> first() {
-        return first;
+        return commandAt(first);
     }
 
     Request.@Nullable Propose<R> lastSubmitted() {
-        return lastSubmitted;
+        return commandAt(lastSubmitted);
+    }
+
+    Request.@Nullable Propose<R> before(Request.Propose<R> command) {
+        return commandAt(requireNonNull(command.link).earlier);
     }
 
     /** Returns the only command that may be submitted, or null. */
@@ -26,58 +49,63 @@ final class CommandQueue<R> {
         if (gaps > 0) {
             return null;
         }
-        return lastSubmitted == null ? first : lastSubmitted.later;
+        return commandAt(lastSubmitted == null ? first : lastSubmitted.later);
     }
 
     void add(Request.Propose<R> command) {
-        command.earlier = last;
+        Link<R> link = new Link<>(command, last);
+        command.link = link;
         if (last == null) {
-            first = command;
+            first = link;
         } else {
-            command.continuesUnit = command.unit != null && command.unit == last.unit;
-            last.later = command;
+            command.continuesUnit = command.unit != null && command.unit == last.command.unit;
+            last.later = link;
         }
-        last = command;
+        last = link;
     }
 
     /** Marks the {@link #next} command as submitted. */
     void submit(Request.Propose<R> command, long term, long nowNanos) {
         command.submitted(term, nowNanos);
-        lastSubmitted = command;
+        lastSubmitted = command.link;
     }
 
-    /** Marks a submitted command as held. */
-    void hold(Request.Propose<R> command, long nowNanos) {
-        command.held(nowNanos);
+    /** Records that a submitted command has become held. */
+    void held() {
         gaps++;
         skipHeld();
     }
 
     private void skipHeld() {
-        while (lastSubmitted != null && lastSubmitted.isHeld()) {
+        while (lastSubmitted != null && lastSubmitted.command.is(State.HELD)) {
             gaps--;
             lastSubmitted = lastSubmitted.earlier;
         }
     }
 
     void remove(Request.Propose<R> command) {
-        if (command == lastSubmitted) {
-            lastSubmitted = command.earlier;
+        Link<R> link = requireNonNull(command.link);
+        if (link == lastSubmitted) {
+            lastSubmitted = link.earlier;
             skipHeld();
-        } else if (command.isHeld() && lastSubmitted != null && command.firstId - lastSubmitted.firstId < 0) {
+        } else if (command.is(State.HELD)
+                && lastSubmitted != null
+                && command.firstId - lastSubmitted.command.firstId < 0) {
             gaps--;
         }
-        if (command.earlier == null) {
-            first = command.later;
+        if (link.earlier == null) {
+            first = link.later;
         } else {
-            command.earlier.later = command.later;
+            link.earlier.later = link.later;
         }
-        if (command.later == null) {
-            last = command.earlier;
+        if (link.later == null) {
+            last = link.earlier;
         } else {
-            command.later.earlier = command.earlier;
+            link.later.earlier = link.earlier;
         }
-        command.earlier = null;
-        command.later = null;
+        // A dead link in the old generation would keep its successors alive.
+        link.earlier = null;
+        link.later = null;
+        command.link = null;
     }
 }

@@ -13,8 +13,26 @@ public abstract sealed class GroupOperation extends Request {
     /** The commit index of this node at the latest submission. */
     public long committedBefore;
 
+    private boolean held = true;
+
     private GroupOperation(long deadlineNanos) {
         super(deadlineNanos);
+    }
+
+    @Override
+    public void submitted(long inTerm, long nowNanos) {
+        held = false;
+        super.submitted(inTerm, nowNanos);
+    }
+
+    @Override
+    void held(long nowNanos) {
+        held = true;
+        super.held(nowNanos);
+    }
+
+    boolean isHeld() {
+        return held;
     }
 
     /** Returns the event that submits this operation to the core. */
@@ -22,7 +40,7 @@ public abstract sealed class GroupOperation extends Request {
 
     /** A membership change. */
     public static final class Change extends GroupOperation {
-        public final RequestFuture<MembershipAt> future = new RequestFuture<>();
+        public final RequestFuture<MembershipAt> future;
         public final MembershipChange change;
         /** The index that the leader gave to the entry of this change; 0 while it is unknown. */
         long index;
@@ -36,8 +54,9 @@ public abstract sealed class GroupOperation extends Request {
         /** True when the entry at {@link #index} is committed and certainly belongs to this change. */
         boolean committed;
 
-        public Change(MembershipChange change, long deadlineNanos) {
+        public Change(MembershipChange change, long deadlineNanos, RequestFuture<MembershipAt> future) {
             super(deadlineNanos);
+            this.future = future;
             this.change = change;
         }
 
@@ -54,7 +73,7 @@ public abstract sealed class GroupOperation extends Request {
 
     /** A leadership transfer to a target, or to any voter if the target is {@link NodeId#NONE}. */
     public static final class Transfer extends GroupOperation {
-        public final RequestFuture<NodeId> future = new RequestFuture<>();
+        public final RequestFuture<NodeId> future;
         public final NodeId target;
         /** True if this node asks each leader until the target leads. */
         public final boolean viaLeader;
@@ -68,8 +87,9 @@ public abstract sealed class GroupOperation extends Request {
         /** True if this node has all memberships that were committed before the call. */
         public boolean knowsMembers;
 
-        public Transfer(NodeId target, boolean viaLeader, long timeoutNanos, long deadlineNanos) {
+        public Transfer(NodeId target, boolean viaLeader, long timeoutNanos, long deadlineNanos, RequestFuture<NodeId> future) {
             super(deadlineNanos);
+            this.future = future;
             this.viaLeader = viaLeader;
             this.target = target;
             this.timeoutNanos = timeoutNanos;
@@ -105,10 +125,11 @@ public abstract sealed class GroupOperation extends Request {
 
     /** A request to this node to stop leading. */
     public static final class StepDown extends GroupOperation {
-        public final RequestFuture<Void> future = new RequestFuture<>();
+        public final RequestFuture<Void> future;
 
-        public StepDown(long deadlineNanos) {
+        public StepDown(long deadlineNanos, RequestFuture<Void> future) {
             super(deadlineNanos);
+            this.future = future;
         }
 
         @Override

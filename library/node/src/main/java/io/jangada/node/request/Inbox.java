@@ -11,6 +11,7 @@ import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.memory.HostMemory;
 import io.jangada.node.thread.Mailbox;
 import io.jangada.node.thread.Outbox;
+import io.jangada.node.thread.Signal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,8 +63,11 @@ public final class Inbox<R> {
     /** The worker cannot continue, so the node fails. */
     public record Failed(String what, Throwable cause) implements Report {}
 
-    /** A command, the first command of a batch, or a barrier. They share a queue, which keeps their order. */
-    public sealed interface Ordered<R> permits Request.Propose, Barrier {}
+    /** A command, a batch of them, or a barrier. They share a queue, which keeps their order. */
+    public sealed interface Ordered<R> permits Request.Propose, Commands, Barrier {}
+
+    /** Commands that the loop takes together. */
+    public record Commands<R>(List<Request.Propose<R>> all) implements Ordered<R> {}
 
     /** A read that also waits for all commands that were queued before it. */
     public record Barrier<R>(Request.Read<?> read) implements Ordered<R> {}
@@ -79,8 +83,7 @@ public final class Inbox<R> {
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicReference<@Nullable RestoreRequest> restore = new AtomicReference<>();
-
-    private volatile Runnable signal = () -> {};
+    private final Signal signal = new Signal();
 
     public Inbox(int capacity) {
         this(capacity, null, () -> 0);
@@ -96,14 +99,14 @@ public final class Inbox<R> {
     }
 
     public void onWork(Runnable callback) {
-        signal = callback;
+        signal.connect(callback);
     }
 
-    /** Queues a command and those that {@linkplain Request.Propose#follow follow} it, or a barrier. */
-    public void add(Ordered<R> first, int count, long weight) {
+    /** Queues this many commands or barriers. */
+    public void add(Ordered<R> next, int count, long weight) {
         count(count, weight);
-        proposals.add(first);
-        signal.run();
+        proposals.add(next);
+        signal.raise();
     }
 
     /** Counts commands or barriers that enter the queue, or that leave it if the numbers are negative. */
@@ -158,7 +161,7 @@ public final class Inbox<R> {
     /** Wakes the duties, because something that they depend on has changed. */
     public void wake() {
         woken.set(true);
-        signal.run();
+        signal.raise();
     }
 
     /** As {@link #wake}, but causes no turn. */
@@ -181,20 +184,20 @@ public final class Inbox<R> {
         if (memory.admits(message) && !messages.offer(message, capacity)) {
             memory.release(message);
         }
-        signal.run();
+        signal.raise();
     }
 
     private <T> boolean offer(Mailbox<T> queue, T item, int limit) {
         if (!queue.offer(item, limit)) {
             return false;
         }
-        signal.run();
+        signal.raise();
         return true;
     }
 
     public void persisted(long sequence, @Nullable Outbox outbox) {
         reports.add(new Persisted(sequence));
-        Outbox.wake(signal, outbox);
+        signal.raise(outbox);
     }
 
     public void event(Event event) {
@@ -212,7 +215,7 @@ public final class Inbox<R> {
 
     public void report(Report report) {
         reports.add(report);
-        signal.run();
+        signal.raise();
     }
 
     public @Nullable Report pollReport() {

@@ -190,7 +190,7 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
     List<GroupOperation.Change> leadershipChanged(RaftStatus status) {
         return status.leader().isNone()
                 ? List.of()
-                : open.values().stream().filter(Request::isHeld).toList();
+                : open.values().stream().filter(GroupOperation::isHeld).toList();
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.jangada.core.step.Proposal;
 import io.jangada.core.step.Refusal;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.memory.GroupMemory;
+import io.jangada.node.request.Request.Propose.State;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -48,7 +49,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     private final CommandQueue<R> queue = new CommandQueue<>();
     private final Map<LogPosition, Request.Propose<R>> byPosition = new HashMap<>();
 
-    /** The commands that were submitted in an earlier term, in the order of submission. */
+    /** The commands in flight that were submitted in an earlier term, in the order of submission. */
     private final Set<Request.Propose<R>> undecided = new LinkedHashSet<>();
 
     private final NodeId self;
@@ -114,28 +115,23 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         changed(proposal.weight);
     }
 
+    /** Removes an open command, before its last transition. */
     private void remove(Request.Propose<R> proposal) {
-        if (open.remove(proposal.id) != null) {
-            changed(-proposal.weight);
-            answered(proposal);
-            queue.remove(proposal);
-        }
-        proposal.releaseCommand();
+        open.remove(proposal.id);
+        changed(-proposal.weight);
+        leavesFlight(proposal);
+        queue.remove(proposal);
+    }
+
+    private void leavesFlight(Request.Propose<R> proposal) {
+        answered(proposal);
         if (!undecided.isEmpty()) {
             undecided.remove(proposal);
         }
     }
 
     private void answered(Request.Propose<R> proposal) {
-        unansweredWeight -= isUnanswered(proposal) ? proposal.weight : 0;
-    }
-
-    private void hold(Request.Propose<R> proposal, long nowNanos) {
-        answered(proposal);
-        undecided.remove(proposal);
-        byPosition.remove(positionOf(proposal));
-        proposal.index = 0;
-        queue.hold(proposal, nowNanos);
+        unansweredWeight -= proposal.isUnanswered() ? proposal.weight : 0;
     }
 
     public boolean hasNext(RaftStatus status) {
@@ -169,7 +165,6 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
             lastSubmittedId = next.id;
             unit = next.unit;
             queue.submit(next, status.term(), nowNanos);
-            next.inDoubt = false;
             unansweredWeight += next.weight;
             proposals.add(new Proposal(next.id, next.command()));
         }
@@ -179,7 +174,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     /** Returns the id of the latest submitted command if it awaits an answer in this term, and otherwise 0. */
     public long lastUnansweredId(long inTerm) {
         Request.Propose<R> last = queue.lastSubmitted();
-        return last != null && last.index == 0 && last.term == inTerm ? last.id : 0;
+        return last != null && last.isUnanswered() && last.term == inTerm ? last.id : 0;
     }
 
     /** Returns whether the current leader has rejected a repeated command, since the previous call. */
@@ -194,15 +189,11 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         return committedTerm;
     }
 
-    private static boolean isUnanswered(Request.Propose<?> proposal) {
-        return !proposal.isHeld() && proposal.index == 0;
-    }
-
     /** Returns the unanswered commands of this term after the last appended one, in their order. */
     public List<Proposal> unanswered(long inTerm) {
         List<Proposal> unanswered = new ArrayList<>();
-        for (Request.Propose<R> next = queue.lastSubmitted(); next != null && next.index == 0; next = next.earlier) {
-            if (!next.isHeld() && next.term == inTerm) {
+        for (Request.Propose<R> next = queue.lastSubmitted(); next != null && !next.is(State.APPENDED); next = queue.before(next)) {
+            if (next.isUnanswered() && next.term == inTerm) {
                 unanswered.add(new Proposal(next.id, next.command()));
             }
         }
@@ -229,16 +220,15 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
      */
     public void appended(Effects.Appended position, long passedTo) {
         Request.Propose<R> proposal = open.get(position.requestId());
-        if (proposal == null || !isUnanswered(proposal)) {
+        if (proposal == null || !proposal.isUnanswered()) {
             return;
         }
         if (position.index() > passedTo) {
-            proposal.inDoubt = false;
             answered(proposal);
             proposal.bindIf(barrierTerm.getAsLong());
             proposal.appendedAt(position.index(), position.term());
             byPosition.put(positionOf(proposal), proposal);
-        } else if (proposal.inDoubt) {
+        } else if (proposal.is(State.IN_DOUBT)) {
             fail(
                     proposal,
                     new OutcomeUnknownException("the leader's answer arrived after this node had applied index "
@@ -260,7 +250,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
             if (entry.origin() != 0) {
                 Request.Propose<R> own = open.get(Origins.requestId(self, entry.origin()));
                 if (own != null
-                        && isUnanswered(own)
+                        && own.isUnanswered()
                         && own.term == entry.term()
                         && Arrays.equals(own.command(), entry.payload())) {
                     appended(new Effects.Appended(own.id, entry.index(), entry.term()), passedTo);
@@ -271,17 +261,19 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
             }
         }
         if (!withoutOrigin.isEmpty()) {
-            open.values().stream().filter(OpenProposals::isUnanswered).forEach(proposal -> {
-                proposal.checksum = proposal.checksum < 0 ? checksumOf(proposal.command()) : proposal.checksum;
-                proposal.inDoubt |= withoutOrigin.contains(proposal.checksum + proposal.term);
+            open.values().stream().filter(proposal -> proposal.is(State.SENT)).forEach(proposal -> {
+                proposal.checksum = proposal.checksum == 0 ? checksumOf(proposal.command()) : proposal.checksum;
+                if (withoutOrigin.contains(proposal.checksum + proposal.term)) {
+                    proposal.doubted();
+                }
             });
         }
     }
 
-    private static long checksumOf(byte[] command) {
+    private static int checksumOf(byte[] command) {
         CRC32C crc = new CRC32C();
         crc.update(command);
-        return crc.getValue();
+        return (int) crc.getValue();
     }
 
     /**
@@ -290,7 +282,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
      * @param terms returns the term of an entry, or 0 if it is compacted
      */
     public List<Request.Propose<R>> takeCommitted(long fromIndex, long toIndex, LongUnaryOperator terms) {
-        committedTerm = terms.applyAsLong(toIndex);
+        commitTerm(terms.applyAsLong(toIndex));
         List<Request.Propose<R>> committed = byPosition.isEmpty() ? List.of() : new ArrayList<>(1);
         for (long index = fromIndex; index <= toIndex && !byPosition.isEmpty(); index++) {
             long term = terms.applyAsLong(index);
@@ -301,6 +293,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
             if (proposal != null) {
                 Invariants.require(proposal.firstId - lastCommittedId > 0, "a command has overtaken an earlier one");
                 remove(proposal);
+                proposal.committed();
                 lastCommittedId = proposal.firstId;
                 committed.add(proposal);
             }
@@ -308,13 +301,19 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         return committed;
     }
 
+    /** The terms in a log never fall (§5.3). The term of a compacted entry is 0. */
+    private void commitTerm(long term) {
+        Invariants.require(term >= committedTerm || term == 0, "the term of the committed entries has fallen");
+        committedTerm = term;
+    }
+
     /** Handles a snapshot that replaces entries. It does not show their commands or results. */
     public void coveredBySnapshot(SnapshotMeta snapshot) {
-        committedTerm = snapshot.term();
+        commitTerm(snapshot.term());
         for (Request.Propose<R> proposal : List.copyOf(open.values())) {
-            if (proposal.index == 0) {
-                proposal.inDoubt |= proposal.term <= snapshot.term();
-            } else if (proposal.index <= snapshot.index()) {
+            if (proposal.isUnanswered() && proposal.term <= snapshot.term()) {
+                proposal.doubted();
+            } else if (proposal.is(State.APPENDED) && proposal.index <= snapshot.index()) {
                 fail(
                         proposal,
                         new OutcomeUnknownException("the command was appended at index " + proposal.index
@@ -326,7 +325,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
 
     public void refused(Effects.Refused refused, long nowNanos) {
         Request.Propose<R> proposal = open.get(refused.requestId());
-        if (proposal == null || proposal.index != 0 || proposal.isHeld()) {
+        if (proposal == null || !proposal.isUnanswered()) {
             return;
         }
         // NOT_NOW: the leader transfers its leadership. The next leader follows soon, so the command waits for it even
@@ -334,7 +333,9 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         if (refused.reason() == Refusal.NOT_NOW || (refused.reason() == Refusal.NOT_LEADER && holdUntilLeader)) {
             // A first rejection needs no pause, because the network may only have swapped two messages.
             rejected |= proposal.id != proposal.firstId && !undecided.contains(proposal);
-            hold(proposal, nowNanos);
+            leavesFlight(proposal);
+            proposal.rejected(nowNanos);
+            queue.held();
         } else {
             fail(proposal, RequestErrors.of(refused));
         }
@@ -344,9 +345,9 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     void leadershipChanged(RaftStatus status) {
         rejected = false;
         for (Request.Propose<R> proposal : List.copyOf(open.values())) {
-            if (proposal.isHeld() && proposal.hasLostItsTerm(status)) {
+            if (proposal.is(State.HELD) && proposal.hasLostItsTerm(status)) {
                 fail(proposal, new NotLeaderException(status.leader()));
-            } else if (!proposal.isHeld() && proposal.term < status.term()) {
+            } else if (proposal.isInFlight() && proposal.term < status.term()) {
                 undecided.add(proposal);
                 paused |= !proposal.hasReportedPosition();
             }
@@ -375,21 +376,24 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     /** Holds or fails the commands that will never be committed. */
     public void decide(RaftStatus status, long nowNanos) {
         while (!undecided.isEmpty()) {
-            Request.Propose<R> lost = undecided.iterator().next();
-            if (lost.term >= committedTerm) {
+            Request.Propose<R> oldest = undecided.iterator().next();
+            if (oldest.term >= committedTerm) {
                 return;
             }
-            if (lost.inDoubt) {
+            if (oldest.is(State.IN_DOUBT)) {
                 fail(
-                        lost,
+                        oldest,
                         new OutcomeUnknownException(
-                                "the leader of term " + lost.term + " did not answer, and this node received an equal"
+                                "the leader of term " + oldest.term + " did not answer, and this node received an equal"
                                         + " command of unknown origin, or a snapshot; the"
                                         + " command may have taken effect"));
-            } else if (lost.hasReportedPosition() || lost.boundTerm != 0 || (lost.unit != null && lost.index != 0)) {
-                fail(lost, new NotLeaderException(status.leader()));
+            } else if (oldest.hasReportedPosition() || oldest.boundTerm != 0 || (oldest.unit != null && oldest.is(State.APPENDED))) {
+                fail(oldest, new NotLeaderException(status.leader()));
             } else {
-                hold(lost, nowNanos);
+                leavesFlight(oldest);
+                byPosition.remove(positionOf(oldest));
+                oldest.lost(nowNanos);
+                queue.held();
             }
         }
         paused = false;
@@ -398,7 +402,7 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     @Override
     boolean review(Request.Propose<R> proposal, RaftStatus status, long nowNanos) {
         boolean waited = nowNanos - proposal.changedAtNanos >= retryNanos;
-        if (waited && !proposal.isHeld() && RequestErrors.hasLeft(status)) {
+        if (waited && proposal.isInFlight() && RequestErrors.hasLeft(status)) {
             fail(proposal, leftError(proposal));
         }
         return false;
@@ -406,11 +410,11 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
 
     @Override
     RaftException overdue(Request.Propose<R> proposal, RaftStatus status) {
-        if (proposal.isHeld() && !status.leader().isNone() && unansweredWeight >= windowWeight) {
+        if (proposal.is(State.HELD) && !status.leader().isNone() && unansweredWeight >= windowWeight) {
             return new OverloadedException("the command has waited for earlier ones on the link to the leader. Send"
                     + " less, or raise the timeout");
         }
-        return proposal.isHeld()
+        return proposal.is(State.HELD)
                 ? RequestErrors.noLeader(status)
                 : new OutcomeUnknownException(
                         "this node did not apply the command in time; it may still take effect later");
@@ -418,14 +422,18 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
 
     @Override
     RaftException stopped(Request.Propose<R> proposal, Supplier<RaftException> notSubmitted) {
-        return proposal.isHeld() ? notSubmitted.get() : leftError(proposal);
+        return proposal.is(State.HELD) ? notSubmitted.get() : leftError(proposal);
     }
 
     @Override
     void fail(Request.Propose<R> proposal, RaftException why) {
-        remove(proposal);
-        byPosition.remove(positionOf(proposal));
-        proposal.fail(why);
+        // The callback of an earlier command can close a node without threads, which fails all commands.
+        if (!proposal.is(State.FAILED)) {
+            remove(proposal);
+            byPosition.remove(positionOf(proposal));
+            proposal.failed();
+            proposal.fail(why);
+        }
     }
 
     private static OutcomeUnknownException leftError(Request.Propose<?> proposal) {

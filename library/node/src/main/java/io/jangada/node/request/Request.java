@@ -7,10 +7,10 @@ import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.Invariants;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.step.Effects;
-import io.jangada.node.observe.CommandBatchEvent;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -30,22 +30,18 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
     /** The time at which the request was last submitted or held. */
     long changedAtNanos;
 
-    private boolean submitted;
-
     Request(long deadlineNanos) {
         this.deadlineNanos = deadlineNanos;
     }
 
     /** Records that the core has the request, or that it is on its way to the leader. */
     public void submitted(long inTerm, long nowNanos) {
-        submitted = true;
         term = inTerm;
         changedAtNanos = nowNanos;
     }
 
     /** Records that no leader accepted the request. It had no effect, so it can be submitted again. */
     void held(long nowNanos) {
-        submitted = false;
         changedAtNanos = nowNanos;
     }
 
@@ -59,10 +55,6 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         return boundTerm != 0 && (boundTerm != status.term() || !status.leads());
     }
 
-    public boolean isHeld() {
-        return !submitted;
-    }
-
     public abstract RequestFuture<?> future();
 
     public void fail(RaftException why) {
@@ -73,18 +65,35 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
     public static final class Propose<R> extends Request implements Inbox.Ordered<R> {
         private static final byte[] EMPTY = new byte[0];
 
+        /** The states of a command in the loop. Each transition is a method that checks the previous state. */
+        enum State {
+            /** No leader has the command, so it has had no effect. */
+            HELD,
+            /** The core has the command, or it is on its way to the leader of {@link Request#term}. */
+            SENT,
+            /** As {@link #SENT}, but this node may have received the entry without recognizing it. */
+            IN_DOUBT,
+            /** A leader has appended the command at {@link Propose#index}. */
+            APPENDED,
+            /** The entry is committed, and the applier has the command. */
+            COMMITTED,
+            /** The loop has failed the call. */
+            FAILED
+        }
+
         /** The weight of the entry of this command. */
         public final int weight;
 
-        private byte[] command;
+        public final RequestFuture<R> future;
+        /** The time of the call of {@code propose}. */
+        final long createdAtNanos;
+
         private final @Nullable Consumer<? super LogPosition> appended;
         private final AppendListeners listeners;
-        public final RequestFuture<R> future = new RequestFuture<>();
+        private State state = State.HELD;
+        private byte[] command;
         /** Completes when the listener has returned, which must precede the result; null if no listener was called. */
         private @Nullable CompletableFuture<Void> listenerCall;
-
-        /** The next command of the same batch; null if there is none. */
-        private @Nullable Propose<R> next;
 
         /** Identifies the commands that share a message and are appended at most once; null for a plain command. */
         public @Nullable Object unit;
@@ -93,30 +102,17 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** The id on arrival. A command that is submitted again gets a new {@link #id}. */
         long firstId;
 
-        /** The neighbours in the {@link CommandQueue}. */
-        @Nullable
-        Propose<R> earlier;
+        /** The place in the {@link CommandQueue}; null outside it. */
+        CommandQueue.@Nullable Link<R> link;
 
-        @Nullable
-        Propose<R> later;
-
-        /** True if this node may have received the entry of the command without recognizing it. */
-        boolean inDoubt;
-
-        /** The checksum of the command; -1 until it is needed. */
-        long checksum = -1;
+        /** The checksum of the command; 0 until it is needed. */
+        int checksum;
 
         /** The index that the leader gave to the command; 0 while it is unknown. */
         public long index;
 
         /** The term of the entry at {@link #index}. */
         public long entryTerm;
-
-        /** The time of the call of {@code propose}. */
-        public long createdAtNanos;
-
-        /** The JFR event of the batch that begins with this command; null if there is none. */
-        public @Nullable CommandBatchEvent batch;
 
         /**
          * Creates a proposal.
@@ -127,17 +123,54 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         public Propose(
                 byte[] command,
                 @Nullable Consumer<? super LogPosition> appended,
-                long deadlineNanos,
-                AppendListeners listeners) {
+                AppendListeners listeners,
+                RequestFuture<R> future,
+                long createdAtNanos,
+                long deadlineNanos) {
             super(deadlineNanos);
             this.command = command;
             this.weight = Entry.weightOf(command.length);
             this.appended = appended;
             this.listeners = listeners;
+            this.future = future;
+            this.createdAtNanos = createdAtNanos;
+        }
+
+        boolean is(State expected) {
+            return state == expected;
+        }
+
+        /** Returns whether a leader may have the command, but its position is unknown. */
+        boolean isUnanswered() {
+            return state == State.SENT || state == State.IN_DOUBT;
+        }
+
+        /** Returns whether the command is submitted and has not ended. */
+        boolean isInFlight() {
+            return isUnanswered() || state == State.APPENDED;
+        }
+
+        private void become(State next, boolean legal) {
+            if (!legal) {
+                throw Invariants.violated("command " + id + " cannot change from " + state + " to " + next);
+            }
+            state = next;
+        }
+
+        @Override
+        public void submitted(long inTerm, long nowNanos) {
+            become(State.SENT, state == State.HELD);
+            super.submitted(inTerm, nowNanos);
+        }
+
+        /** Records that an entry or a snapshot may contain the command. */
+        void doubted() {
+            become(State.IN_DOUBT, isUnanswered());
         }
 
         /** Records that a leader has appended the command at this position. */
         void appendedAt(long atIndex, long atTerm) {
+            become(State.APPENDED, isUnanswered());
             index = atIndex;
             entryTerm = atTerm;
             if (appended != null) {
@@ -145,9 +178,32 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
             }
         }
 
+        /** Records that the leader has rejected the command, or that it never left this node. */
+        void rejected(long nowNanos) {
+            become(State.HELD, isUnanswered());
+            held(nowNanos);
+        }
+
+        /** Records that an entry of a later term is committed, and the command is not. */
+        void lost(long nowNanos) {
+            become(State.HELD, state == State.SENT || (state == State.APPENDED && !hasReportedPosition()));
+            index = 0;
+            held(nowNanos);
+        }
+
+        void committed() {
+            become(State.COMMITTED, state == State.APPENDED);
+            command = EMPTY;
+        }
+
+        void failed() {
+            become(State.FAILED, state == State.HELD || isInFlight());
+            command = EMPTY;
+        }
+
         /** Returns whether the client knows a position, so that the command must not get another one. */
         boolean hasReportedPosition() {
-            return appended != null && index != 0;
+            return appended != null && state == State.APPENDED;
         }
 
         /** Completes the future, and runs the callbacks of the client on this thread unless the listener still runs. */
@@ -172,25 +228,8 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
             return located;
         }
 
-        /** Adds a command to the batch of this one, directly after it. */
-        public void follow(Propose<R> other) {
-            next = other;
-        }
-
-        /** Removes and returns the command that follows in the batch, or returns null. */
-        public @Nullable Propose<R> takeNext() {
-            Propose<R> taken = next;
-            next = null;
-            return taken;
-        }
-
         public byte[] command() {
             return command;
-        }
-
-        /** Frees the memory of the command, which is not submitted again. */
-        void releaseCommand() {
-            command = EMPTY;
         }
 
         @Override
@@ -213,11 +252,12 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** The result is valid only if it exists before this time. */
         private long validUntilNanos = Effects.ReadReady.FOR_EVER;
 
+        /** Creates a read of the node itself. */
         public Read(ReadLevel level, Supplier<? extends Q> query, long deadlineNanos) {
             this(level, query, deadlineNanos, new RequestFuture<>());
         }
 
-        private Read(ReadLevel level, Supplier<? extends Q> query, long deadlineNanos, RequestFuture<Q> future) {
+        public Read(ReadLevel level, Supplier<? extends Q> query, long deadlineNanos, RequestFuture<Q> future) {
             super(deadlineNanos);
             this.future = future;
             this.level = level;

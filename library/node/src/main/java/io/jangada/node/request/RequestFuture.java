@@ -22,31 +22,37 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the result
  */
 public final class RequestFuture<T> extends CompletableFuture<T> {
-    private Executor callbacks = Runnable::run;
-    private @Nullable UserCalls completingCalls;
-    private @Nullable GroupId group;
+    private final Executor callbacks;
+    private final @Nullable UserCalls completingCalls;
+    private final @Nullable GroupId group;
     private volatile boolean completing;
 
+    /** Creates the future of a request of the node itself. All its callbacks run on the completing thread. */
+    public RequestFuture() {
+        this(Runnable::run, null, null);
+    }
+
     /**
-     * Attaches the threads of a node. Call this before another thread can see the future.
+     * Creates the future of a request of a client.
      *
      * @param executor runs the callbacks after {@link #succeed} and {@link #fail}
      * @param calls the user calls of the worker that completes this future. User code that waits for the future in one
      *     of them would wait forever, so it gets an exception.
      */
-    public void attach(CallbackExecutor executor, @Nullable UserCalls calls) {
-        callbacks = executor;
-        group = executor.group();
-        completingCalls = calls;
+    public RequestFuture(CallbackExecutor executor, @Nullable UserCalls calls) {
+        this(executor, calls, executor.group());
+    }
+
+    private RequestFuture(Executor callbacks, @Nullable UserCalls calls, @Nullable GroupId group) {
+        this.callbacks = callbacks;
+        this.completingCalls = calls;
+        this.group = group;
     }
 
     /** Returns a future that, like this one, cannot be waited for on the thread that completes it. */
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        RequestFuture<U> derived = new RequestFuture<>();
-        derived.completingCalls = completingCalls;
-        derived.group = group;
-        return derived;
+        return new RequestFuture<>(Runnable::run, completingCalls, group);
     }
 
     private void requireOtherThread() {

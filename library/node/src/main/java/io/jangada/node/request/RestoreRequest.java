@@ -9,13 +9,14 @@ import java.util.concurrent.Executor;
 
 /** A request to replace the state of the group by a backup. Thread-safe. */
 public final class RestoreRequest {
-    public final RequestFuture<Long> future = new RequestFuture<>();
+    public final RequestFuture<Long> future;
     public final long deadlineNanos;
     public final Backup backup;
     private final Executor reader;
     private volatile boolean interrupted;
 
-    public RestoreRequest(Backup backup, Executor reader, long deadlineNanos) {
+    public RestoreRequest(Backup backup, Executor reader, long deadlineNanos, RequestFuture<Long> future) {
+        this.future = future;
         this.backup = requireNonNull(backup, "backup");
         this.reader = requireNonNull(reader, "reader");
         this.deadlineNanos = deadlineNanos;

@@ -24,6 +24,7 @@ import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RequestFuture;
 import io.jangada.node.request.RestoreRequest;
 import io.jangada.node.restore.Restores;
 import java.time.Duration;
@@ -97,7 +98,7 @@ public final class InboxWriter<R> {
         Request.Propose<R> proposal = proposal(
                 command.clone(), null, config.requestTimeout(), parts.clock().nanoTime());
         proposal.boundTerm = term;
-        submit(List.of(proposal));
+        submit(proposal);
         return proposal.future;
     }
 
@@ -135,16 +136,14 @@ public final class InboxWriter<R> {
             byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout) {
         Request.Propose<R> proposal =
                 proposal(owned, appended, timeout, parts.clock().nanoTime());
-        submit(List.of(proposal));
+        submit(proposal);
         return proposal;
     }
 
     private Request.Propose<R> proposal(
             byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout, long nowNanos) {
-        Request.Propose<R> proposal = new Request.Propose<>(
-                owned, appended, nowNanos + RequestArguments.nanos(timeout), parts.appendListeners());
-        proposal.createdAtNanos = nowNanos;
-        return proposal;
+        long deadlineNanos = nowNanos + RequestArguments.nanos(timeout);
+        return new Request.Propose<>(owned, appended, parts.appendListeners(), appliedFuture(), nowNanos, deadlineNanos);
     }
 
     public List<CompletableFuture<R>> proposeAll(List<byte[]> commands) {
@@ -176,7 +175,7 @@ public final class InboxWriter<R> {
             }
         }
         keepTogether(batch, bytes);
-        submit(batch);
+        submit(batch, bytes);
         return futures;
     }
 
@@ -191,20 +190,21 @@ public final class InboxWriter<R> {
         }
     }
 
-    /** Submits commands through one place in the queue. */
-    private void submit(List<Request.Propose<R>> batch) {
-        long weight = 0;
-        for (int i = 0; i < batch.size(); i++) {
-            attach(batch.get(i));
-            weight += batch.get(i).weight;
-            if (i > 0) {
-                batch.get(i - 1).follow(batch.get(i));
-            }
+    private void submit(Request.Propose<R> command) {
+        if (lifecycle.isClosed()) {
+            command.future.completeExceptionally(RequestErrors.closed());
+        } else {
+            inbox.add(command, 1, command.weight);
+            lifecycle.requestQueued();
         }
+    }
+
+    /** Submits commands through one place in the queue. */
+    private void submit(List<Request.Propose<R>> batch, long weight) {
         if (lifecycle.isClosed()) {
             batch.forEach(command -> command.future.completeExceptionally(RequestErrors.closed()));
         } else if (!batch.isEmpty()) {
-            inbox.add(batch.get(0), batch.size(), weight);
+            inbox.add(new Inbox.Commands<>(batch), batch.size(), weight);
             lifecycle.requestQueued();
         }
     }
@@ -217,7 +217,7 @@ public final class InboxWriter<R> {
     }
 
     public CompletableFuture<Long> barrier(long deadlineNanos) {
-        Request.Read<Long> read = new Request.Read<>(ReadLevel.LINEARIZABLE, this::barrierPassed, deadlineNanos);
+        Request.Read<Long> read = new Request.Read<>(ReadLevel.LINEARIZABLE, this::barrierPassed, deadlineNanos, appliedFuture());
         submit(read, () -> {
             boolean fits = inbox.queuedCommands() < config.inboxCapacity();
             if (fits) {
@@ -239,7 +239,7 @@ public final class InboxWriter<R> {
         // The core ends its own transfer after the timeout. The future also waits for the election that may follow.
         long electionNanos = viaLeader ? 0 : 4 * config.raft().timing().electionTimeoutMaxNanos();
         GroupOperation.Transfer transfer = new GroupOperation.Transfer(
-                target, viaLeader, timeoutNanos, parts.clock().nanoTime() + timeoutNanos + electionNanos);
+                target, viaLeader, timeoutNanos, parts.clock().nanoTime() + timeoutNanos + electionNanos, operationFuture());
         operation(transfer);
         return transfer.future;
     }
@@ -249,7 +249,6 @@ public final class InboxWriter<R> {
     }
 
     public void restore(RestoreRequest restore) {
-        restore.future.attach(parts.callbacks(), parts.applier().calls());
         if (inbox.offer(restore)) {
             // A task precedes the commands, so that those which follow this call are rejected.
             inbox.run(turn -> restores.get().run(turn));
@@ -276,7 +275,6 @@ public final class InboxWriter<R> {
 
     /** Submits a request through a queue that returns false if it is full. */
     private void submit(Request request, BooleanSupplier queue) {
-        attach(request);
         if (lifecycle.isClosed()) {
             request.future().completeExceptionally(RequestErrors.closed());
         } else if (request instanceof Request.Read<?> && lacksMemoryForRead()) {
@@ -288,10 +286,13 @@ public final class InboxWriter<R> {
         }
     }
 
-    private void attach(Request request) {
-        // The applier does not complete operations, so user code on its thread may wait for them.
-        boolean completedByApplier = !(request instanceof GroupOperation);
-        request.future()
-                .attach(parts.callbacks(), completedByApplier ? parts.applier().calls() : null);
+    /** Returns the future for a request that the applier completes. User code on its thread must not wait for it. */
+    public <T> RequestFuture<T> appliedFuture() {
+        return new RequestFuture<>(parts.callbacks(), parts.applier().calls());
+    }
+
+    /** Returns the future for a {@link GroupOperation}. User code on the thread of the applier may wait for it. */
+    public <T> RequestFuture<T> operationFuture() {
+        return new RequestFuture<>(parts.callbacks(), null);
     }
 }

@@ -26,15 +26,6 @@ public final class Outbox {
         signals.add(signal);
     }
 
-    /** Wakes a worker with this outbox, or at once if there is none. */
-    public static void wake(Runnable signal, @Nullable Outbox outbox) {
-        if (outbox == null) {
-            signal.run();
-        } else {
-            outbox.wake(signal);
-        }
-    }
-
     boolean isEmpty() {
         return sends.isEmpty() && signals.isEmpty();
     }

@@ -4,7 +4,7 @@ import io.jangada.node.Worker;
 
 /** A worker with a fixed role, which other threads wake when they have queued work for it. */
 public abstract class SignalledWorker implements Worker {
-    protected volatile Runnable signal = () -> {};
+    protected final Signal signal = new Signal();
     private final String role;
 
     protected SignalledWorker(String role) {
@@ -13,7 +13,7 @@ public abstract class SignalledWorker implements Worker {
 
     /** Makes this worker run a step. Thread-safe. */
     public final void wake() {
-        signal.run();
+        signal.raise();
     }
 
     @Override
@@ -23,6 +23,6 @@ public abstract class SignalledWorker implements Worker {
 
     @Override
     public final void onWork(Runnable callback) {
-        signal = callback;
+        signal.connect(callback);
     }
 }

@@ -13,12 +13,14 @@ import io.jangada.node.request.Inbox;
 import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class SharedJournalTest implements Clock {
     private static final long MILLIS = 1_000_000;
 
-    private final SharedJournal shared = new SharedJournal(this);
+    private Executor exclusively = Runnable::run;
+    private final SharedJournal shared = new SharedJournal(this, step -> exclusively.execute(step), now -> Long.MAX_VALUE);
     private final Outbox outbox = new Outbox();
     private final List<String> calls = new ArrayList<>();
     private long nowNanos;
@@ -104,11 +106,11 @@ class SharedJournalTest implements Clock {
     /** Otherwise each call could wait for the syncs of groups that are being created. */
     @Test
     void aStepHasTheLogForAllItsWritesAndSyncs() {
-        shared.writeWith(step -> {
+        exclusively = step -> {
             calls.add("lock");
             step.run();
             calls.add("unlock");
-        });
+        };
         started("a").submit(batch(), outbox);
         started("b").submit(batch(), outbox);
 

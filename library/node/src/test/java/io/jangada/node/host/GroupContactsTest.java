@@ -15,6 +15,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.node.NoPeers;
+import io.jangada.node.SharedTransport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +27,9 @@ class GroupContactsTest {
     private static final NodeId SELF = NodeId.of(1);
     private static final NodeId LEADER = NodeId.of(2);
 
-    private final HostedGroups groups = new HostedGroups(() -> 0);
+    private final HostedGroups groups = new HostedGroups(SharedTransport.Parts.NONE, () -> 0);
     private final HostHeartbeats heartbeats =
-            new HostHeartbeats(SELF, new NoPeers(), Timing.DEFAULT, () -> 0, groups, 1);
+            new HostHeartbeats(SELF, new NoPeers(), Timing.DEFAULT, () -> 0, groups, group -> Membership.NONE, 1);
     private final GroupContacts contacts = new GroupContacts(GroupId.FIRST, groups, heartbeats);
 
     private GroupRow publish(long identity, long membershipIndex, long commitIndex) {

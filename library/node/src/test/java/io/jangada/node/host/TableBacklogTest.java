@@ -6,8 +6,10 @@ import io.jangada.api.GroupId;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HostHeartbeat;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.NoPeers;
+import io.jangada.node.SharedTransport;
 import io.jangada.seeds.Seeds;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -121,8 +123,8 @@ class TableBacklogTest {
 
     @Test
     void aTableThatTheTransportHasLostIsRepeatedAtOnce() {
-        HostedGroups groups = new HostedGroups(() -> 0);
-        HostHeartbeats host = new HostHeartbeats(ONE, new NoPeers(), Timing.DEFAULT, () -> 0, groups, 1);
+        HostedGroups groups = new HostedGroups(SharedTransport.Parts.NONE, () -> 0);
+        HostHeartbeats host = new HostHeartbeats(ONE, new NoPeers(), Timing.DEFAULT, () -> 0, groups, group -> Membership.NONE, 1);
         host.receive(new HostHeartbeat(TWO, ONE, 1, 0, Map.of()));
         PeerHost peer = Objects.requireNonNull(host.peer(TWO));
 

@@ -38,6 +38,7 @@ import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
+import io.jangada.node.request.RequestFuture;
 import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,7 +147,7 @@ public final class EffectHarness {
     /** Returns a proposal that a leader has appended at this index. */
     Request.Propose<String> proposalAt(long index) {
         Request.Propose<String> proposal = new Request.Propose<>(
-                Group.bytes("c" + index), null, Long.MAX_VALUE, new AppendListeners(Runnable::run));
+                Group.bytes("c" + index), null, new AppendListeners(Runnable::run), new RequestFuture<>(), 0, Long.MAX_VALUE);
         requests.add(proposal);
         proposal.submitted(1, nowNanos);
         Effects effects = new Effects();

@@ -185,10 +185,10 @@ class SnapshotEffectsTest {
     @Test
     void aSnapshotThatIsTakenAfterAnInstalledOneCarriesItsMembership() {
         MembershipAt joined = new MembershipAt(8, EffectHarness.MEMBERSHIP);
-        SnapshotMeta snapshot = node.snapshots.put(10, 2, joined, Group.bytes("x"));
+        SnapshotMeta snapshot = node.snapshots.put(10, 1, joined, Group.bytes("x"));
         node.carryOut(effects(e -> e.install(snapshot)));
         node.runAll();
-        node.storage.write(new WriteBatch(9, null, new LogBase(10, 2, true), WriteBatch.KEEP_ALL, List.of()));
+        node.storage.write(new WriteBatch(9, null, new LogBase(10, 1, true), WriteBatch.KEEP_ALL, List.of()));
         node.write(11, 11);
         node.carryOut(effects(e -> e.applyTo(11)));
         CompletableFuture<SnapshotMeta> taken = node.applier.takeSnapshot();

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
 class GroupMemoryTest {
     @Test
     void requestsCountBeforeTheLoopsOfTheirGroupsRun() {
-        HostMemory host = new HostMemory();
-        host.limitTo(8_000);
+        HostMemory host = new HostMemory(8_000, 0, () -> 0);
         int admitted = 0;
         for (int group = 0; group < 20; group++) {
             admitted += new GroupMemory(host, () -> 0).admitsRequest(0, 1_000) ? 1 : 0;

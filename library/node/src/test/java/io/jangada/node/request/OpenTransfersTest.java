@@ -41,7 +41,7 @@ class OpenTransfersTest {
     }
 
     private GroupOperation.Transfer transfer() {
-        GroupOperation.Transfer transfer = new GroupOperation.Transfer(NEXT, false, 10, 100);
+        GroupOperation.Transfer transfer = new GroupOperation.Transfer(NEXT, false, 10, 100, new RequestFuture<>());
         handovers.put(1, transfer);
         transfer.submitted(4, 0);
         return transfer;
@@ -101,7 +101,7 @@ class OpenTransfersTest {
 
     @Test
     void aStepDownCompletesWhenTheCoreReportsItsEnd() {
-        GroupOperation.StepDown stepDown = new GroupOperation.StepDown(100);
+        GroupOperation.StepDown stepDown = new GroupOperation.StepDown(100, new RequestFuture<>());
         handovers.put(1, stepDown);
         ended(TransferOutcome.DONE, NodeId.NONE);
         assertThat(stepDown.future).isCompletedWithValue(null);

@@ -86,8 +86,8 @@ class HungSharedDiskTest {
         }
 
         @Override
-        public SharedTransport share(NodeId self, Transport transport, Timing timing) {
-            return SharedTransport.start(self, transport, timing, pool, clock());
+        public SharedTransport share(NodeId self, Transport transport, Timing timing, SharedTransport.Parts parts) {
+            return SharedTransport.start(self, transport, timing, parts, pool, clock());
         }
 
         @Override

@@ -144,8 +144,8 @@ final class SteppedMachine implements HostEnvironment {
     }
 
     @Override
-    public SharedTransport share(NodeId self, Transport transport, Timing timing) {
-        SharedTransport shared = SharedTransport.assemble(self, transport, timing, clock(), newSeed());
+    public SharedTransport share(NodeId self, Transport transport, Timing timing, SharedTransport.Parts parts) {
+        SharedTransport shared = SharedTransport.assemble(self, transport, timing, parts, clock(), newSeed());
         shared.workers().forEach(worker -> add(worker, () -> true));
         return shared;
     }

@@ -297,8 +297,8 @@ final class DetectionHosts {
         }
 
         @Override
-        public SharedTransport share(NodeId self, Transport transport, Timing timing) {
-            SharedTransport shared = SharedTransport.assemble(self, transport, timing, clock, newSeed());
+        public SharedTransport share(NodeId self, Transport transport, Timing timing, SharedTransport.Parts parts) {
+            SharedTransport shared = SharedTransport.assemble(self, transport, timing, parts, clock, newSeed());
             for (Worker worker : shared.workers()) {
                 boolean writes = worker.roleName().equals("journal");
                 new Runner(worker, writes ? MILLISECOND : MILLISECOND / 10, () -> !(writes && diskHangs)).start();

@@ -17,18 +17,8 @@ final class NodeShapeRules {
     private static final Set<String> DATA =
             Set.of("Request", "GroupOperation", "RestoreRequest", "NodeWiring", "WorkerPool");
 
-    /**
-     * The released methods {@code Worker.onWork}, {@code LocalNode.start} and those of {@code SharedTransport} set the
-     * callbacks of these classes. A future gets its executor when a node accepts the request.
-     */
-    private static final Set<String> SET_THROUGH_THE_API = Set.of(
-            "SignalledWorker",
-            "Inbox",
-            "CallbackExecutor",
-            "SharedJournal",
-            "HostMemory",
-            "HostHeartbeats",
-            "RequestFuture");
+    /** {@code LocalNode.assemble} creates a node without threads. These two classes connect it to those of its start. */
+    private static final Set<String> SET_AT_THE_START = Set.of("Signal", "CallbackExecutor");
 
     /** Released static methods and wrappers give these classes no argument that could carry the value. */
     private static final Set<String> THREAD_LOCALS = Set.of("GroupScope", "SnapshotCalls", "SessionListener");
@@ -97,7 +87,7 @@ final class NodeShapeRules {
     private static boolean isCallback(JavaField field) {
         String type = field.getRawType().getName();
         return field.getOwner().getPackageName().startsWith("io.jangada.node")
-                && !SET_THROUGH_THE_API.contains(field.getOwner().getSimpleName())
+                && !SET_AT_THE_START.contains(field.getOwner().getSimpleName())
                 && (type.startsWith("java.util.function.")
                         || type.equals("java.lang.Runnable")
                         || type.equals("java.util.concurrent.Executor"));

@@ -133,8 +133,8 @@ final class HostProcess implements HostEnvironment {
     }
 
     @Override
-    public SharedTransport share(NodeId self, Transport transport, Timing timing) {
-        SharedTransport created = SharedTransport.assemble(self, transport, timing, clock, newSeed());
+    public SharedTransport share(NodeId self, Transport transport, Timing timing, SharedTransport.Parts parts) {
+        SharedTransport created = SharedTransport.assemble(self, transport, timing, parts, clock, newSeed());
         for (Worker worker : created.workers()) {
             boolean writes = worker.roleName().equals("journal");
             LongSupplier delay = writes ? this::syncNanos : () -> chance.exponential(LOOP_DELAY_NANOS);
