@@ -61,10 +61,9 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private final Map<Long, ClientWatch> watches = new LinkedHashMap<>();
     /** The watches that may have changes to deliver. */
     private final Set<ClientWatch> queue = new LinkedHashSet<>();
-    /** The watches for which the store has reported changes, until the event loop adds them to {@code queue}. */
-    private final Queue<ClientWatch> notified = new ConcurrentLinkedQueue<>();
 
-    private final AtomicBoolean notificationScheduled = new AtomicBoolean();
+    private final ChangedWatches changed = new ChangedWatches();
+    private final ProgressReports progress = new ProgressReports();
     /** True while a delivery waits for memory or for another thread. One at a time does, to limit the memory. */
     private boolean delivering;
 
@@ -78,14 +77,6 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private boolean awaitsTurn;
 
     private long nextId;
-    /** The store's revision when the client requested a progress report; 0 if it waits for none. */
-    private long progressRequestedAt;
-
-    /** The time before which the watches are not checked for a progress report again. */
-    private long nextProgressCheckNanos = call().nanoTime();
-
-    private boolean retryScheduled;
-    private @Nullable Future<?> progressReports;
 
     WatchStream(WatchService service, StreamObserver<WatchResponse> observer, OpenStreams streams) {
         super(observer, streams, service.backend());
@@ -106,8 +97,8 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> {
-                progressRequestedAt = service.store().revision();
-                reportRequestedProgress();
+                progress.requestedAt = service.store().revision();
+                progress.reportIfRequested();
             }
             case REQUESTUNION_NOT_SET -> {
                 // etcd ignores requests that it does not know.
@@ -122,7 +113,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     @Override
     public boolean isDone() {
-        return watches.isEmpty() && progressRequestedAt == 0;
+        return watches.isEmpty() && progress.requestedAt == 0;
     }
 
     private void create(WatchCreateRequest request) {
@@ -156,7 +147,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             reject(ServerError.TOO_MANY_REQUESTS.text());
             return;
         }
-        ClientWatch watch = new ClientWatch(id, request, service, permission, this::changesAvailable);
+        ClientWatch watch = new ClientWatch(id, request, service, permission, changed::add);
         watches.put(id, watch);
         // A client without a start revision resumes after the revision of this header.
         long revision = request.getStartRevision() == 0
@@ -167,10 +158,10 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
                 .setWatchId(id)
                 .setCreated(true)
                 .build());
-        if (request.getProgressNotify() && progressReports == null) {
+        if (request.getProgressNotify() && progress.periodic == null) {
             long nanos = service.progressInterval().toNanos();
-            progressReports =
-                    eventLoop().scheduleWithFixedDelay(this::reportIdleWatches, nanos, nanos, TimeUnit.NANOSECONDS);
+            progress.periodic =
+                    eventLoop().scheduleWithFixedDelay(progress::reportIdleWatches, nanos, nanos, TimeUnit.NANOSECONDS);
         }
         lostRevisions.add(watch);
         enqueue(watch);
@@ -244,22 +235,6 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         return service.headers().at(revision);
     }
 
-    /** Thread-safe. One task of the event loop serves all watches that have changes by then. */
-    private void changesAvailable(ClientWatch watch) {
-        notified.add(watch);
-        if (notificationScheduled.compareAndSet(false, true)) {
-            eventLoop().execute(this::enqueueNotified);
-        }
-    }
-
-    private void enqueueNotified() {
-        notificationScheduled.set(false);
-        for (ClientWatch watch = notified.poll(); watch != null; watch = notified.poll()) {
-            enqueue(watch);
-        }
-        ready();
-    }
-
     private void enqueue(ClientWatch watch) {
         if (watches.get(watch.id()) == watch && watch.enqueue()) {
             queue.add(watch);
@@ -294,7 +269,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
                     reserve(watch, watch.pendingBytes(), false);
                 }
             }
-            reportRequestedProgress();
+            progress.reportIfRequested();
         } catch (RuntimeException e) {
             fail(e);
         }
@@ -415,84 +390,118 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         }
     }
 
-    /** Reports the progress of the whole stream if the client has requested it and has received all changes. */
-    private void reportRequestedProgress() {
-        if (progressRequestedAt == 0 || !isReady()) {
-            return;
-        }
-        if (watches.size() > FEW_WATCHES) {
-            long now = call().nanoTime();
-            if (now - nextProgressCheckNanos < 0) {
-                retrySoon();
-                return;
-            }
-            nextProgressCheckNanos = now + RETRY_MILLIS * 1_000_000;
-        }
-        long current = service.store().revision();
-        long revision = current;
-        for (ClientWatch watch : watches.values()) {
-            if (watch.isQueued()) {
-                // The report follows the changes of this watch.
-                return;
-            }
-            if (watch.position().startRevision() > current + 1) {
-                // A watch that starts in the future has no progress. As in etcd, there is no response then.
-                progressRequestedAt = 0;
-                return;
-            }
-            revision = Math.min(revision, watch.position().completeUntil());
-        }
-        if (revision >= progressRequestedAt) {
-            progressRequestedAt = 0;
-            send(progress(NO_ID, revision));
-        } else {
-            // The store is about to call the listener of a watch.
-            retrySoon();
-        }
-    }
-
-    private void retrySoon() {
-        if (!retryScheduled) {
-            retryScheduled = true;
-            eventLoop()
-                    .schedule(
-                            () -> {
-                                retryScheduled = false;
-                                ready();
-                            },
-                            RETRY_MILLIS,
-                            TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private WatchResponse progress(long id, long revision) {
-        return WatchResponse.newBuilder()
-                .setHeader(header(revision))
-                .setWatchId(id)
-                .build();
-    }
-
-    private void reportIdleWatches() {
-        boolean ready = isReady() && unfinished == null;
-        for (ClientWatch watch : watches.values()) {
-            if (watch.isProgressDue() && !watch.isQueued() && ready) {
-                long revision = watch.position().completeUntil();
-                if (revision != 0 && watch.position().startRevision() <= revision + 1) {
-                    send(progress(watch.id(), revision));
-                }
-            }
-        }
-    }
-
     @Override
     public void close() {
-        if (progressReports != null) {
-            progressReports.cancel(false);
+        if (progress.periodic != null) {
+            progress.periodic.cancel(false);
         }
         watches.values().forEach(watch -> watch.position().close());
         watches.clear();
         queue.clear();
         lostRevisions.clear();
         unfinished = null;
+    }
+
+    /** The watches for which the store has reported changes, until the event loop queues them. */
+    private final class ChangedWatches {
+        private final Queue<ClientWatch> notified = new ConcurrentLinkedQueue<>();
+        private final AtomicBoolean scheduled = new AtomicBoolean();
+
+        /** Thread-safe. One task of the event loop serves all watches that have changes by then. */
+        void add(ClientWatch watch) {
+            notified.add(watch);
+            if (scheduled.compareAndSet(false, true)) {
+                eventLoop().execute(this::enqueueAll);
+            }
+        }
+
+        private void enqueueAll() {
+            scheduled.set(false);
+            for (ClientWatch watch = notified.poll(); watch != null; watch = notified.poll()) {
+                enqueue(watch);
+            }
+            ready();
+        }
+    }
+
+    /** The progress reports: for the whole stream on request, and periodically for idle watches. */
+    private final class ProgressReports {
+        /** The store's revision when the client requested a report; 0 if it waits for none. */
+        private long requestedAt;
+
+        /** The time before which the watches are not checked for a report again. */
+        private long nextCheckNanos = call().nanoTime();
+
+        private boolean retryScheduled;
+        private @Nullable Future<?> periodic;
+
+        /** Reports the progress of the whole stream if the client has requested it and has received all changes. */
+        void reportIfRequested() {
+            if (requestedAt == 0 || !isReady()) {
+                return;
+            }
+            if (watches.size() > FEW_WATCHES) {
+                long now = call().nanoTime();
+                if (now - nextCheckNanos < 0) {
+                    retrySoon();
+                    return;
+                }
+                nextCheckNanos = now + RETRY_MILLIS * 1_000_000;
+            }
+            long current = service.store().revision();
+            long revision = current;
+            for (ClientWatch watch : watches.values()) {
+                if (watch.isQueued()) {
+                    // The report follows the changes of this watch.
+                    return;
+                }
+                if (watch.position().startRevision() > current + 1) {
+                    // A watch that starts in the future has no progress. As in etcd, there is no response then.
+                    requestedAt = 0;
+                    return;
+                }
+                revision = Math.min(revision, watch.position().completeUntil());
+            }
+            if (revision >= requestedAt) {
+                requestedAt = 0;
+                send(response(NO_ID, revision));
+            } else {
+                // The store is about to call the listener of a watch.
+                retrySoon();
+            }
+        }
+
+        private void retrySoon() {
+            if (!retryScheduled) {
+                retryScheduled = true;
+                eventLoop()
+                        .schedule(
+                                () -> {
+                                    retryScheduled = false;
+                                    ready();
+                                },
+                                RETRY_MILLIS,
+                                TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private WatchResponse response(long id, long revision) {
+            return WatchResponse.newBuilder()
+                    .setHeader(header(revision))
+                    .setWatchId(id)
+                    .build();
+        }
+
+        private void reportIdleWatches() {
+            boolean ready = isReady() && unfinished == null;
+            for (ClientWatch watch : watches.values()) {
+                if (watch.isProgressDue() && !watch.isQueued() && ready) {
+                    long revision = watch.position().completeUntil();
+                    if (revision != 0 && watch.position().startRevision() <= revision + 1) {
+                        send(response(watch.id(), revision));
+                    }
+                }
+            }
+        }
     }
 }

@@ -321,7 +321,7 @@ final class HouseRules {
         @Override
         public void check(JavaClass item, ConditionEvents events) {
             List<JavaField> fields =
-                    item.getFields().stream().filter(HaveFewFields::counts).toList();
+                    item.getAllFields().stream().filter(HaveFewFields::counts).toList();
             long mutable = fields.stream()
                     .filter(field -> !field.getModifiers().contains(JavaModifier.FINAL))
                     .count();
@@ -334,7 +334,8 @@ final class HouseRules {
         private static boolean counts(JavaField field) {
             Set<JavaModifier> modifiers = field.getModifiers();
             boolean constant = modifiers.contains(JavaModifier.STATIC) && modifiers.contains(JavaModifier.FINAL);
-            return !constant && !modifiers.contains(JavaModifier.SYNTHETIC);
+            boolean own = field.getOwner().getPackageName().startsWith("io.jangada");
+            return own && !constant && !modifiers.contains(JavaModifier.SYNTHETIC);
         }
     }
 }

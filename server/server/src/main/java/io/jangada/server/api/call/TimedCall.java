@@ -27,7 +27,7 @@ public abstract class TimedCall {
     private final String method;
     private final IncomingCall context;
     /** A call that takes longer is reported, unless this is zero. */
-    private long slowNanos;
+    private final long slowNanos;
 
     private Bytes key = Bytes.EMPTY;
     private Bytes rangeEnd = Bytes.EMPTY;
@@ -41,10 +41,6 @@ public abstract class TimedCall {
         this.context = context;
         this.slowNanos = slow.toNanos();
         this.stageStartNanos = context.arrivalNanos();
-    }
-
-    final void neverSlow() {
-        slowNanos = 0;
     }
 
     /** Returns the time of the member's clock. Thread-safe. */

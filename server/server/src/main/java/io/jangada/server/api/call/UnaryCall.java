@@ -14,6 +14,7 @@ import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import io.jangada.server.rpc.IncomingCall;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -65,8 +66,8 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     /** The revision of the request's changes; 0 if none are known. Only for the event loop. */
     private long appliedAt;
 
-    private UnaryCall(String method, StreamObserver<T> observer, IncomingCall context, ServerLimits limits) {
-        super(method, context, limits.slowRequest());
+    private UnaryCall(String method, StreamObserver<T> observer, IncomingCall context, ServerLimits limits, Duration slow) {
+        super(method, context, slow);
         this.method = method;
         this.observer = observer;
         this.context = context;
@@ -89,7 +90,12 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     /** Starts a call that has just been received. Call this on its event loop. */
     public static <T extends MessageLite> UnaryCall<T> begin(
             String method, StreamObserver<T> observer, ServerLimits limits) {
-        UnaryCall<T> call = new UnaryCall<>(method, observer, IncomingCall.current(), limits);
+        return begin(method, observer, limits, limits.slowRequest());
+    }
+
+    private static <T extends MessageLite> UnaryCall<T> begin(
+            String method, StreamObserver<T> observer, ServerLimits limits, Duration slow) {
+        UnaryCall<T> call = new UnaryCall<>(method, observer, IncomingCall.current(), limits, slow);
         if (observer instanceof ServerCallStreamObserver<T> connected) {
             // With a cancel handler, a response to a canceled call is dropped without an exception.
             connected.setOnCancelHandler(call::cancelled);
@@ -103,9 +109,7 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
      */
     public static <T extends MessageLite> UnaryCall<T> beginWaiting(
             String method, StreamObserver<T> observer, ServerLimits limits) {
-        UnaryCall<T> call = begin(method, observer, limits);
-        call.neverSlow();
-        return call;
+        return begin(method, observer, limits, Duration.ZERO);
     }
 
     /** Returns the client with its credentials. */
