@@ -228,7 +228,8 @@ public final class HostBuilder {
             opened.add(transport::close);
             boolean nests = endpoint.isCustom() && !(transport instanceof TcpTransport);
             SharedTransport.Parts parts = sharedParts(memory, transport, log, catalog);
-            SharedTransport shared = environment.share(self, new HostTransport(transport, nests), defaults.timing, parts);
+            SharedTransport shared =
+                    environment.share(self, new HostTransport(transport, nests), defaults.timing, parts);
             opened.add(shared::close);
             shared.spreadLeaders(spreadsLeaders);
             log.onOverBudget(shared::shrinkLog);
@@ -261,7 +262,8 @@ public final class HostBuilder {
     }
 
     /** Gives a quarter of the memory to the send queues of TCP. */
-    private static SharedTransport.Parts sharedParts(long memory, Transport transport, SharedLog log, GroupCatalog catalog) {
+    private static SharedTransport.Parts sharedParts(
+            long memory, Transport transport, SharedLog log, GroupCatalog catalog) {
         long queueBytes = 0;
         LongSupplier queued = () -> 0;
         if (transport instanceof TcpTransport tcp) {
@@ -269,7 +271,8 @@ public final class HostBuilder {
             queued = tcp::queuedBytes;
             tcp.limitQueues(queueBytes);
         }
-        return new SharedTransport.Parts(memory, queueBytes, queued, log::runExclusively, log::reclaim, catalog::lastMembersOf);
+        return new SharedTransport.Parts(
+                memory, queueBytes, queued, log::runExclusively, log::reclaim, catalog::lastMembersOf);
     }
 
     private long checkedMemoryBytes() {

@@ -237,8 +237,8 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     @Override
     public <Q extends @Nullable Object> CompletableFuture<Q> read(ReadLevel level, Supplier<? extends Q> query) {
         requireNonNull(level, "level");
-        Request.Read<Q> read =
-                new Request.Read<>(level, requireNonNull(query, "query"), deadlineNanos(config.requestTimeout()), writer.appliedFuture());
+        Request.Read<Q> read = new Request.Read<>(
+                level, requireNonNull(query, "query"), deadlineNanos(config.requestTimeout()), writer.appliedFuture());
         writer.read(read);
         return read.future;
     }
@@ -258,7 +258,8 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     @Override
     public CompletableFuture<MembershipAt> changeMembership(MembershipChange change, Duration timeout) {
         GroupErrors.run(callbacks.group(), () -> RequestArguments.requireComplete(change));
-        GroupOperation.Change operation = new GroupOperation.Change(change, deadlineNanos(requirePositive(timeout)), writer.operationFuture());
+        GroupOperation.Change operation =
+                new GroupOperation.Change(change, deadlineNanos(requirePositive(timeout)), writer.operationFuture());
         writer.operation(operation);
         return operation.future;
     }
@@ -280,7 +281,8 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
 
     @Override
     public CompletableFuture<Void> stepDown() {
-        GroupOperation.StepDown operation = new GroupOperation.StepDown(deadlineNanos(config.requestTimeout()), writer.operationFuture());
+        GroupOperation.StepDown operation =
+                new GroupOperation.StepDown(deadlineNanos(config.requestTimeout()), writer.operationFuture());
         writer.operation(operation);
         return operation.future;
     }
@@ -305,7 +307,8 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
      * @param reader runs the calls of the backup, which can block
      */
     public Restore restore(Backup backup, Executor reader, Duration timeout) {
-        RestoreRequest restore = new RestoreRequest(backup, reader, deadlineNanos(requirePositive(timeout)), writer.appliedFuture());
+        RestoreRequest restore =
+                new RestoreRequest(backup, reader, deadlineNanos(requirePositive(timeout)), writer.appliedFuture());
         writer.restore(restore);
         return new Restore(restore);
     }

@@ -54,7 +54,6 @@ import io.jangada.node.loop.CommandAdmission;
 import io.jangada.node.loop.CommandForwarder;
 import io.jangada.node.loop.CoreSteps;
 import io.jangada.node.loop.EffectExecutor;
-import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.loop.NodeLoop;
@@ -178,7 +177,8 @@ final class NodeWiring<R extends @Nullable Object> {
         this.time = new GroupTime(clock, inbox);
         this.jobs = new LeaderJobs<>(standing.status(), workers.callbacks());
 
-        this.executor = new EffectExecutor<>(initial, raft, connections, workers.journal(), applier, workers.background(), requests);
+        this.executor = new EffectExecutor<>(
+                initial, raft, connections, workers.journal(), applier, workers.background(), requests);
         var admission = new CommandAdmission(initial, inbox, requests.proposals(), executor, applier, clock);
         this.lateness = host == null ? new RecentDelays() : host.lateness();
         Slowness slowness = new Slowness(lateness, workers.journal().syncs());
@@ -196,10 +196,9 @@ final class NodeWiring<R extends @Nullable Object> {
         Clock clock = workers.clock();
         Inbox<R> inbox = workers.inbox();
         Applier<R> applier = workers.applier();
-        LoopMeter meter = new LoopMeter(workers.meters());
         var forwarder = new CommandForwarder(initial.raft(), requests.proposals(), applier, time);
-        var submitter = new RequestSubmitter<>(
-                initial, inbox, requests, applier, standing, admission, forwarder, clock);
+        var submitter =
+                new RequestSubmitter<>(initial, inbox, requests, applier, standing, admission, forwarder, clock);
 
         NodeId self = initial.raft().self();
         AppendListeners listeners = new AppendListeners(workers.callbacks());
@@ -211,7 +210,7 @@ final class NodeWiring<R extends @Nullable Object> {
         Duties duties = duties(firstId);
         var steps = new CoreSteps(initial, raft, standing, executor, submitter, reports, fitness, duties, inbox, clock);
         NodeLoop<R> created =
-                new NodeLoop<>(steps, inbox, standing, duties, submitter, executor, reports, meter, timers, clock);
+                new NodeLoop<>(steps, inbox, standing, duties, submitter, executor, reports, timers, clock);
         return new NodeParts<>(
                 self,
                 created,

@@ -79,7 +79,8 @@ public final class SharedTransport implements AutoCloseable {
     }
 
     /** Starts the heartbeats. All nodes must have this identity, timing, pool and clock. */
-    public static SharedTransport start(NodeId self, Transport transport, Timing timing, Parts parts, WorkerPool pool, Clock clock) {
+    public static SharedTransport start(
+            NodeId self, Transport transport, Timing timing, Parts parts, WorkerPool pool, Clock clock) {
         SharedTransport shared = assemble(self, transport, timing, parts, clock, new SecureRandom().nextLong());
         // The heartbeats have their own thread. If they waited for busy groups, all idle groups would start elections.
         shared.runners = List.of(
@@ -96,7 +97,8 @@ public final class SharedTransport implements AutoCloseable {
      *
      * @param seed must differ between runs
      */
-    public static SharedTransport assemble(NodeId self, Transport transport, Timing timing, Parts parts, Clock clock, long seed) {
+    public static SharedTransport assemble(
+            NodeId self, Transport transport, Timing timing, Parts parts, Clock clock, long seed) {
         return new SharedTransport(
                 requireNonNull(self, "self"), transport, requireNonNull(timing, "timing"), parts, clock, seed);
     }

@@ -111,8 +111,11 @@ public final class ReplicaChecks implements Duty {
         future.whenComplete((result, failure) -> calls.remove(future));
         long limitNanos =
                 parts.clock.nanoTime() + RequestArguments.nanos(config.get().requestTimeout());
-        Request.Read<Boolean> read =
-                new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, Math.min(deadlineNanos, limitNanos), new RequestFuture<>(parts.callbacks, null));
+        Request.Read<Boolean> read = new Request.Read<>(
+                ReadLevel.LINEARIZABLE,
+                () -> true,
+                Math.min(deadlineNanos, limitNanos),
+                new RequestFuture<>(parts.callbacks, null));
         reader.accept(read);
         read.future.whenComplete((done, failure) -> {
             if (failure == null) {

@@ -79,7 +79,13 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
 
     /** @param seed must differ between runs, so that no peer keeps the table of the previous run */
     public HostHeartbeats(
-            NodeId self, Transport transport, Timing timing, Clock clock, HostedGroups groups, Function<GroupId, Membership> lastMembers, long seed) {
+            NodeId self,
+            Transport transport,
+            Timing timing,
+            Clock clock,
+            HostedGroups groups,
+            Function<GroupId, Membership> lastMembers,
+            long seed) {
         super("heartbeats");
         this.self = self;
         this.transport = transport;

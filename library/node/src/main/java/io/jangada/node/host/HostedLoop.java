@@ -175,8 +175,8 @@ final class HostedLoop extends LoopTimers {
         long waitsSinceNanos = Math.min(fitness.observe(status, nowNanos), checked ? Long.MAX_VALUE : nowNanos);
         long dueNanos = ticks ? tickNanos(status, nowNanos) : Long.MAX_VALUE;
         if (waitsSinceNanos != Long.MAX_VALUE) {
-            dueNanos =
-                    Math.min(dueNanos, delayed(Math.max(waitsSinceNanos, checkedAtNanos) + patienceNanos(), 0, nowNanos));
+            dueNanos = Math.min(
+                    dueNanos, delayed(Math.max(waitsSinceNanos, checkedAtNanos) + patienceNanos(), 0, nowNanos));
         }
         idle = dueNanos == Long.MAX_VALUE;
         return dueNanos;

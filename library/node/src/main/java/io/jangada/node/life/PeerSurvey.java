@@ -18,6 +18,7 @@ import io.jangada.node.apply.Applier;
 import io.jangada.node.bootstrap.BootstrapRules;
 import io.jangada.node.bootstrap.BootstrapRules.Action;
 import io.jangada.node.bootstrap.BootstrapRules.Decision;
+import io.jangada.node.bootstrap.Contacts;
 import io.jangada.node.bootstrap.Copies;
 import io.jangada.node.bootstrap.InstanceLife;
 import io.jangada.node.bootstrap.InstanceReport;
@@ -45,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,10 +54,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the addresses whose role is in doubt for their reports, in rounds, and carries out {@link BootstrapRules}. A
- * complete group asks nothing. Only for the thread of the loop.
+ * complete group asks nothing. It also answers other instances, and acts on the reports of {@linkplain Contacts mutual
+ * contacts}: a second group, a recovery, or a request for a change. Only for the thread of the loop.
  */
 public final class PeerSurvey implements Duty {
-    static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerSurvey.class);
 
@@ -84,7 +87,7 @@ public final class PeerSurvey implements Duty {
     private final InstanceSetup setup;
     private final OwnReport report;
     private final InstanceLife life;
-    private final PeerQuestions questions;
+    private final Contacts contacts = new Contacts();
     private final Parts parts;
     private final FolderMarks marks;
     private final long startNanos;
@@ -121,16 +124,29 @@ public final class PeerSurvey implements Duty {
         this.startNanos = parts.clock.nanoTime();
         this.nextNanos = startNanos;
         this.life = parts.standing.life();
-        this.questions = new PeerQuestions(this, report, parts);
         if (marks.has(Mark.REPLACED)) {
-            parts.inbox.run(turn -> questions.yieldTo("another member", turn));
+            parts.inbox.run(turn -> yieldTo("another member", turn));
         }
         parts.connections.connectTo(setup.settings().moved() ? setup.peers() : Map.of());
     }
 
     /** Answers the report of another instance with that of this one. Thread-safe. */
     public CompletableFuture<byte[]> answer(byte[] question) {
-        return questions.answer(question);
+        return resultOnLoop(turn -> {
+            InstanceReport asker = InstanceReport.decode(question);
+            InstanceReport own = report.current();
+            contacts.record(asker, false, parts.clock().nanoTime());
+            askedBy(own, asker);
+            if (SplitBrain.yields(asker, own)) {
+                asker.joinedAddresses().forEach(address -> probe(address, own));
+            } else if (SplitBrain.speaksAgainst(own, asker) || SplitBrain.speaksAgainst(asker, own)) {
+                probe(asker.address(), own);
+                judge(own, asker, turn);
+            } else if (own.settings().listed() && asker.settings().listed()) {
+                serve(own, asker, turn);
+            }
+            return own.encode();
+        });
     }
 
     @Override
@@ -185,7 +201,7 @@ public final class PeerSurvey implements Duty {
     }
 
     /** Returns the silent members of this leader. On a host, the shared heartbeats show their state. */
-    List<NodeId> unheard(Turn turn) {
+    private List<NodeId> unheard(Turn turn) {
         return setup.hosted() || !turn.status().leads()
                 ? List.of()
                 : turn.raft().progress(turn.nowNanos()).stream()
@@ -254,7 +270,7 @@ public final class PeerSurvey implements Duty {
         busy = !addresses.isEmpty() || life.isStarting();
         if (busy) {
             SortedMap<String, CompletableFuture<InstanceReport>> answers = new TreeMap<>(Addresses.ORDER);
-            addresses.forEach(address -> answers.put(address, questions.ask(address, own)));
+            addresses.forEach(address -> answers.put(address, exchange(address, own)));
             open = List.copyOf(answers.values());
             nextNanos = parts.clock.nanoTime() + ROUND_NANOS;
             afterwards(
@@ -268,7 +284,7 @@ public final class PeerSurvey implements Duty {
     }
 
     /** Runs work on the loop. A change of the state takes effect before the next message or request. Thread-safe. */
-    void onLoop(Consumer<Turn> work) {
+    private void onLoop(Consumer<Turn> work) {
         parts.inbox.run(turn -> {
             work.accept(turn);
             parts.standing.update(turn.nowNanos());
@@ -325,7 +341,7 @@ public final class PeerSurvey implements Duty {
     }
 
     /** A group that only had a member at this address in the past does not name the rest of this list. */
-    void askedBy(InstanceReport own, InstanceReport asker) {
+    private void askedBy(InstanceReport own, InstanceReport asker) {
         if (own.settings().named().stream()
                 .allMatch(address -> asker.addresses().contains(address)
                         || asker.settings().named().contains(address))) {
@@ -343,7 +359,7 @@ public final class PeerSurvey implements Duty {
             claimants.add(other.address());
             claimedUntilNanos = Math.max(
                     claimedUntilNanos,
-                    questions.isMutual(other) ? Long.MAX_VALUE : parts.clock.nanoTime() + CLAIM_NANOS);
+                    contacts.isMutual(other) ? Long.MAX_VALUE : parts.clock.nanoTime() + CLAIM_NANOS);
         }
     }
 
@@ -436,16 +452,102 @@ public final class PeerSurvey implements Duty {
     }
 
     /** Requests a change. A later round shows its result, and repeats it if necessary. */
-    void change(List<MembershipStep> steps, InstanceReport own) {
+    private void change(List<MembershipStep> steps, InstanceReport own) {
         if (!steps.isEmpty()) {
             MembershipChange change =
                     new MembershipChange(steps, own.lineage().latest().index(), false);
-            parts.inbox.offer(new GroupOperation.Change(change, parts.clock.nanoTime() + INTERVAL_NANOS, new RequestFuture<>()));
+            parts.inbox.offer(
+                    new GroupOperation.Change(change, parts.clock.nanoTime() + INTERVAL_NANOS, new RequestFuture<>()));
         }
     }
 
-    static void stop(Turn turn, String reason) {
+    private static void stop(Turn turn, String reason) {
         String text = SafeText.escape(reason, MAX_TEXT);
         turn.fail(text, new IllegalStateException(text));
+    }
+
+    /** The future completes on any thread, after the loop has judged the answer. */
+    private CompletableFuture<InstanceReport> exchange(String address, InstanceReport own) {
+        return parts.connections()
+                .ask(address, own.encode())
+                .thenApply(InstanceReport::decode)
+                .thenCompose(other -> resultOnLoop(turn -> {
+                    if (other.isAt(address)) {
+                        contacts.record(other, true, turn.nowNanos());
+                        judge(report.current(), other, turn);
+                    }
+                    return other;
+                }));
+    }
+
+    private <T> CompletableFuture<T> resultOnLoop(Function<Turn, T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        onLoop(turn -> result.completeAsync(() -> work.apply(turn), Runnable::run));
+        return result;
+    }
+
+    private void probe(String address, InstanceReport own) {
+        if (contacts.mayProbe(address, parts.clock().nanoTime())) {
+            CompletableFuture<?> unused = exchange(address, own);
+        }
+    }
+
+    private void judge(InstanceReport own, InstanceReport other, Turn turn) {
+        if (SplitBrain.yields(own, other)) {
+            if (contacts.isMutual(other) || (contacts.hasLostItsName(own) && !own.isAt(other.address()))) {
+                yieldTo(other.address(), turn);
+            } else {
+                probe(own.address(), own);
+            }
+        } else if (contacts.isMutual(other) && mayServe(own)) {
+            String split = SplitBrain.reasonToStop(own, other);
+            if (split != null) {
+                stop(turn, split);
+            }
+        }
+    }
+
+    /** The core keeps a node that has only an initial state apart from its members, and names that cause. */
+    private boolean mayServe(InstanceReport own) {
+        return !own.leader().isNone()
+                || (life.isStarting()
+                        && (own.lineage().latest().index() > 0
+                                || !own.outsiders().isEmpty()));
+    }
+
+    private void yieldTo(String successor, Turn turn) {
+        life.successorAnswered();
+        marks.set(Mark.REPLACED, true);
+        marks.afterwards(() -> stop(
+                turn,
+                "Cannot run "
+                        + setup.settings().address() + ": an operator has recovered the group"
+                        + " without it, and " + successor
+                        + " continues. Nothing was deleted, and this data folder can have"
+                        + " commands that the recovery has lost. Move it away, and "
+                        + (setup.settings().listed() ? "start the instance again" : "add a new member")
+                        + ". To undo the recovery instead, stop that group and delete "
+                        + marks.describe(Mark.REPLACED)));
+    }
+
+    private void serve(InstanceReport own, InstanceReport asker, Turn turn) {
+        // A late request, or one for another group, names another membership.
+        boolean requests = own.leads() && asker.request().equals(own.lineage().latest());
+        // An instance that has taken over the name of the leader cannot reach it.
+        boolean hidesLeader = !own.leads()
+                && asker.lineage().isEmpty()
+                && asker.settings().cluster() == own.settings().cluster()
+                && own.membersAt(asker.address()).contains(own.leader());
+        if ((requests || hidesLeader) && !own.members().isMember(asker.id()) && !contacts.isMutual(asker)) {
+            probe(asker.address(), own);
+        } else if (requests) {
+            List<NodeId> unheard = unheard(turn);
+            change(BootstrapRules.stepsFor(asker, own, node -> !unheard.contains(node)), own);
+        } else if (hidesLeader) {
+            long nanos = INTERVAL_NANOS;
+            parts.inbox()
+                    .offer(new GroupOperation.Transfer(
+                            own.id(), true, nanos, parts.clock().nanoTime() + nanos, new RequestFuture<>()));
+        }
     }
 }

@@ -37,8 +37,7 @@ public final class CommandForwarder {
     /** The time of the next query, or the end of the rest. */
     private long dueNanos = Long.MAX_VALUE;
 
-    public CommandForwarder(
-            RaftConfig config, OpenProposals<?> proposals, Applier<?> applier, GroupTime time) {
+    public CommandForwarder(RaftConfig config, OpenProposals<?> proposals, Applier<?> applier, GroupTime time) {
         this.applier = applier;
         this.proposals = proposals;
         this.time = time;

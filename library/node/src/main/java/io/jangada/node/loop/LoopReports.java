@@ -60,6 +60,10 @@ public final class LoopReports {
 
     /** Records a message after the step that has handled it. */
     void received(Message message, RaftStatus status, long nowNanos) {
+        if (meters.isOn()) {
+            long nanos = meters.nanoTime() - nowNanos;
+            meters.each(listener -> listener.messageHandled(message.getClass().getSimpleName(), nanos));
+        }
         boolean current = message.term() == status.term();
         if (current && message.from().equals(status.leader())) {
             leaderHeard(nowNanos);
@@ -178,6 +182,18 @@ public final class LoopReports {
         if (current != health) {
             health = current;
             observers.publish(new NodeEvent.HealthChanged(current, failure));
+        }
+    }
+
+    /** Returns the argument for {@link #workEnded}. */
+    long workStarts() {
+        return meters.isOn() ? meters.nanoTime() : Long.MIN_VALUE;
+    }
+
+    void workEnded(long startNanos) {
+        if (startNanos != Long.MIN_VALUE) {
+            long nanos = meters.nanoTime() - startNanos;
+            meters.each(listener -> listener.loopWorked(nanos));
         }
     }
 

@@ -43,7 +43,6 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     private final RequestSubmitter<R> submitter;
     private final EffectExecutor<R> executor;
     private final LoopReports reports;
-    private final LoopMeter meter;
     private final LoopTimers timers;
     private final Clock clock;
     /** The time of the next checks, and the part of it that the duties and the watchdog have asked for. */
@@ -59,7 +58,6 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             RequestSubmitter<R> submitter,
             EffectExecutor<R> executor,
             LoopReports reports,
-            LoopMeter meter,
             LoopTimers timers,
             Clock clock) {
         this.steps = steps;
@@ -70,7 +68,6 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.submitter = submitter;
         this.executor = executor;
         this.reports = reports;
-        this.meter = meter;
         this.timers = timers;
         this.clock = clock;
     }
@@ -92,7 +89,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     @Override
     public long runOnce(long nowNanos) {
-        long startNanos = meter.turnStarts();
+        long startNanos = reports.workStarts();
         if (standing.failure() == null) {
             try {
                 turn();
@@ -109,7 +106,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             return timers.checkCalls(clock.nanoTime());
         }
         inbox.memory().turnEnded(raft, submitter.openReads());
-        meter.turnEnded(startNanos);
+        reports.workEnded(startNanos);
         timers.turnEnded();
         return inbox.isEmpty() ? Math.min(dueNanos, submitter.dueNanos()) : nowNanos;
     }
@@ -203,7 +200,6 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             } else if (standing.accepts(content)) {
                 List<Message> run = inbox.pollRunOf(message);
                 long nowNanos = steps.receive(message, run);
-                meter.messageHandled(content, nowNanos);
                 reports.received(content, steps.status(), nowNanos);
                 duties.receive(content, steps.at(nowNanos));
                 // Notices can share a step with commands.

@@ -87,7 +87,8 @@ public abstract sealed class GroupOperation extends Request {
         /** True if this node has all memberships that were committed before the call. */
         public boolean knowsMembers;
 
-        public Transfer(NodeId target, boolean viaLeader, long timeoutNanos, long deadlineNanos, RequestFuture<NodeId> future) {
+        public Transfer(
+                NodeId target, boolean viaLeader, long timeoutNanos, long deadlineNanos, RequestFuture<NodeId> future) {
             super(deadlineNanos);
             this.future = future;
             this.viaLeader = viaLeader;

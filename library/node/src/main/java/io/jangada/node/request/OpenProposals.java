@@ -192,7 +192,9 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     /** Returns the unanswered commands of this term after the last appended one, in their order. */
     public List<Proposal> unanswered(long inTerm) {
         List<Proposal> unanswered = new ArrayList<>();
-        for (Request.Propose<R> next = queue.lastSubmitted(); next != null && !next.is(State.APPENDED); next = queue.before(next)) {
+        for (Request.Propose<R> next = queue.lastSubmitted();
+                next != null && !next.is(State.APPENDED);
+                next = queue.before(next)) {
             if (next.isUnanswered() && next.term == inTerm) {
                 unanswered.add(new Proposal(next.id, next.command()));
             }
@@ -387,7 +389,9 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
                                 "the leader of term " + oldest.term + " did not answer, and this node received an equal"
                                         + " command of unknown origin, or a snapshot; the"
                                         + " command may have taken effect"));
-            } else if (oldest.hasReportedPosition() || oldest.boundTerm != 0 || (oldest.unit != null && oldest.is(State.APPENDED))) {
+            } else if (oldest.hasReportedPosition()
+                    || oldest.boundTerm != 0
+                    || (oldest.unit != null && oldest.is(State.APPENDED))) {
                 fail(oldest, new NotLeaderException(status.leader()));
             } else {
                 leavesFlight(oldest);

@@ -143,7 +143,8 @@ public final class InboxWriter<R> {
     private Request.Propose<R> proposal(
             byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout, long nowNanos) {
         long deadlineNanos = nowNanos + RequestArguments.nanos(timeout);
-        return new Request.Propose<>(owned, appended, parts.appendListeners(), appliedFuture(), nowNanos, deadlineNanos);
+        return new Request.Propose<>(
+                owned, appended, parts.appendListeners(), appliedFuture(), nowNanos, deadlineNanos);
     }
 
     public List<CompletableFuture<R>> proposeAll(List<byte[]> commands) {
@@ -217,7 +218,8 @@ public final class InboxWriter<R> {
     }
 
     public CompletableFuture<Long> barrier(long deadlineNanos) {
-        Request.Read<Long> read = new Request.Read<>(ReadLevel.LINEARIZABLE, this::barrierPassed, deadlineNanos, appliedFuture());
+        Request.Read<Long> read =
+                new Request.Read<>(ReadLevel.LINEARIZABLE, this::barrierPassed, deadlineNanos, appliedFuture());
         submit(read, () -> {
             boolean fits = inbox.queuedCommands() < config.inboxCapacity();
             if (fits) {
@@ -239,7 +241,11 @@ public final class InboxWriter<R> {
         // The core ends its own transfer after the timeout. The future also waits for the election that may follow.
         long electionNanos = viaLeader ? 0 : 4 * config.raft().timing().electionTimeoutMaxNanos();
         GroupOperation.Transfer transfer = new GroupOperation.Transfer(
-                target, viaLeader, timeoutNanos, parts.clock().nanoTime() + timeoutNanos + electionNanos, operationFuture());
+                target,
+                viaLeader,
+                timeoutNanos,
+                parts.clock().nanoTime() + timeoutNanos + electionNanos,
+                operationFuture());
         operation(transfer);
         return transfer.future;
     }

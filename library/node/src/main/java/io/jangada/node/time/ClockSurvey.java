@@ -92,7 +92,9 @@ public final class ClockSurvey implements Duty {
         } else if (turn.nowNanos() - startNanos >= turn.electionNanos()) {
             time.surveyFailed();
         } else if (turn.nowNanos() >= askAtNanos) {
-            if (time.epochMillis(turn.nowNanos()) < 0 && askAtNanos != startNanos && (read == null || read.isCompletedExceptionally())) {
+            if (time.epochMillis(turn.nowNanos()) < 0
+                    && askAtNanos != startNanos
+                    && (read == null || read.isCompletedExceptionally())) {
                 var probe =
                         new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, turn.nowNanos() + turn.patienceNanos());
                 read = inbox.offer(probe) ? probe.future : null;

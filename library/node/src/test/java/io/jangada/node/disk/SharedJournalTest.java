@@ -20,7 +20,8 @@ class SharedJournalTest implements Clock {
     private static final long MILLIS = 1_000_000;
 
     private Executor exclusively = Runnable::run;
-    private final SharedJournal shared = new SharedJournal(this, step -> exclusively.execute(step), now -> Long.MAX_VALUE);
+    private final SharedJournal shared =
+            new SharedJournal(this, step -> exclusively.execute(step), now -> Long.MAX_VALUE);
     private final Outbox outbox = new Outbox();
     private final List<String> calls = new ArrayList<>();
     private long nowNanos;

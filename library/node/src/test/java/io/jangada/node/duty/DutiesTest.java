@@ -35,11 +35,7 @@ class DutiesTest {
 
         assertThat(visited).containsExactlyInAnyOrder("AutomaticTransfers", "Lateness");
         assertThat(created)
-                .containsExactlyInAnyOrder(
-                        "AutomaticTransfers",
-                        "InstanceDriver",
-                        "Lateness",
-                        "ReplicaChecks");
+                .containsExactlyInAnyOrder("AutomaticTransfers", "InstanceDriver", "Lateness", "ReplicaChecks");
     }
 
     @Test

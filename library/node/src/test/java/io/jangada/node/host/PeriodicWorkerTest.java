@@ -46,7 +46,8 @@ class PeriodicWorkerTest {
         Membership members =
                 Membership.ofVoters(Map.of(SELF, MemberInfo.at("a:1"), NodeId.of(2), MemberInfo.at("b:1")));
         try (WorkerPool pool = WorkerPool.start("test", new WorkerPool.Sizes(1, 1, 1));
-                SharedTransport host = SharedTransport.start(SELF, failsOnce, Timing.DEFAULT, SharedTransport.Parts.NONE, pool, System::nanoTime)) {
+                SharedTransport host = SharedTransport.start(
+                        SELF, failsOnce, Timing.DEFAULT, SharedTransport.Parts.NONE, pool, System::nanoTime)) {
             host.forGroup(GroupId.FIRST).members(GroupId.FIRST, members);
 
             assertThat(sends.await(60, TimeUnit.SECONDS)).isTrue();

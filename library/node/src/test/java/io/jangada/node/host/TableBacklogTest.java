@@ -124,7 +124,8 @@ class TableBacklogTest {
     @Test
     void aTableThatTheTransportHasLostIsRepeatedAtOnce() {
         HostedGroups groups = new HostedGroups(SharedTransport.Parts.NONE, () -> 0);
-        HostHeartbeats host = new HostHeartbeats(ONE, new NoPeers(), Timing.DEFAULT, () -> 0, groups, group -> Membership.NONE, 1);
+        HostHeartbeats host =
+                new HostHeartbeats(ONE, new NoPeers(), Timing.DEFAULT, () -> 0, groups, group -> Membership.NONE, 1);
         host.receive(new HostHeartbeat(TWO, ONE, 1, 0, Map.of()));
         PeerHost peer = Objects.requireNonNull(host.peer(TWO));
 

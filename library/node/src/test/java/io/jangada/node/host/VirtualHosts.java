@@ -116,7 +116,12 @@ final class VirtualHosts {
 
     SharedTransport startHost(long host) {
         SharedTransport shared = SharedTransport.assemble(
-                NodeId.of(host), new Wire(host), Timing.DEFAULT, SharedTransport.Parts.NONE, () -> nowNanos + stepNanos, random.nextLong());
+                NodeId.of(host),
+                new Wire(host),
+                Timing.DEFAULT,
+                SharedTransport.Parts.NONE,
+                () -> nowNanos + stepNanos,
+                random.nextLong());
         shared.workers().forEach(worker -> tasks.add(new Task(new Place(host, 0), worker)));
         shared.spreadLeaders(spreads);
         return shared;

@@ -147,7 +147,12 @@ public final class EffectHarness {
     /** Returns a proposal that a leader has appended at this index. */
     Request.Propose<String> proposalAt(long index) {
         Request.Propose<String> proposal = new Request.Propose<>(
-                Group.bytes("c" + index), null, new AppendListeners(Runnable::run), new RequestFuture<>(), 0, Long.MAX_VALUE);
+                Group.bytes("c" + index),
+                null,
+                new AppendListeners(Runnable::run),
+                new RequestFuture<>(),
+                0,
+                Long.MAX_VALUE);
         requests.add(proposal);
         proposal.submitted(1, nowNanos);
         Effects effects = new Effects();

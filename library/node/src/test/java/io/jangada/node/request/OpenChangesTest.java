@@ -49,7 +49,8 @@ class OpenChangesTest {
     }
 
     private GroupOperation.Change submitted(MembershipStep step) {
-        GroupOperation.Change change = new GroupOperation.Change(MembershipChange.of(step), 60 * SECOND, new RequestFuture<>());
+        GroupOperation.Change change =
+                new GroupOperation.Change(MembershipChange.of(step), 60 * SECOND, new RequestFuture<>());
         changes.put(1, change);
         change.submitted(4, nowNanos);
         return change;
@@ -194,7 +195,8 @@ class OpenChangesTest {
     @Test
     void withoutForwardingTheLeaderIsNamed() {
         OpenChanges strict = new OpenChanges(config(false), () -> 0);
-        GroupOperation.Change change = new GroupOperation.Change(MembershipChange.of(addVoterC()), SECOND, new RequestFuture<>());
+        GroupOperation.Change change =
+                new GroupOperation.Change(MembershipChange.of(addVoterC()), SECOND, new RequestFuture<>());
         strict.put(1, change);
         change.submitted(4, 0);
         strict.refused(new Effects.Refused(1, Refusal.NOT_LEADER, B), 0);
@@ -249,7 +251,8 @@ class OpenChangesTest {
     @Test
     void closingFailsEachChangeWithItsOutcome() {
         GroupOperation.Change open = appendedAt10(addVoterC());
-        GroupOperation.Change held = new GroupOperation.Change(MembershipChange.of(addVoterC()), SECOND, new RequestFuture<>());
+        GroupOperation.Change held =
+                new GroupOperation.Change(MembershipChange.of(addVoterC()), SECOND, new RequestFuture<>());
         changes.put(2, held);
         changes.failAll(RequestErrors::closed);
         assertThat(Outcome.failureOf(open.future)).isInstanceOf(OutcomeUnknownException.class);

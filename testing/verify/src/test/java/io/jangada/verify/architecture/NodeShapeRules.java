@@ -17,7 +17,9 @@ final class NodeShapeRules {
     private static final Set<String> DATA =
             Set.of("Request", "GroupOperation", "RestoreRequest", "NodeWiring", "WorkerPool");
 
-    /** {@code LocalNode.assemble} creates a node without threads. These two classes connect it to those of its start. */
+    /**
+     * {@code LocalNode.assemble} creates a node without threads. These two classes connect it to those of its start.
+     */
     private static final Set<String> SET_AT_THE_START = Set.of("Signal", "CallbackExecutor");
 
     /** Released static methods and wrappers give these classes no argument that could carry the value. */

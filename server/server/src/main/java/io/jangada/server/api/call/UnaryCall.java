@@ -66,7 +66,8 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     /** The revision of the request's changes; 0 if none are known. Only for the event loop. */
     private long appliedAt;
 
-    private UnaryCall(String method, StreamObserver<T> observer, IncomingCall context, ServerLimits limits, Duration slow) {
+    private UnaryCall(
+            String method, StreamObserver<T> observer, IncomingCall context, ServerLimits limits, Duration slow) {
         super(method, context, slow);
         this.method = method;
         this.observer = observer;
