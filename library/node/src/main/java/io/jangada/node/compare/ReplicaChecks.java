@@ -9,6 +9,7 @@ import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.duty.Duty;
@@ -106,8 +107,7 @@ public final class ReplicaChecks implements Duty {
     /** After a linearizable read, this node has all earlier commands and members. The read fails on a stopped node. */
     private <T> CompletableFuture<T> afterRead(
             long deadlineNanos, Consumer<Request.Read<?>> reader, BiConsumer<RequestFuture<T>, Turn> work) {
-        RequestFuture<T> future = new RequestFuture<>();
-        future.attach(parts.callbacks, null);
+        RequestFuture<T> future = new RequestFuture<>(parts.callbacks, null);
         if (calls.size() >= MAX_WAITING) {
             future.fail(RequestErrors.overloaded());
             return future;
@@ -116,8 +116,11 @@ public final class ReplicaChecks implements Duty {
         future.whenComplete((result, failure) -> calls.remove(future));
         long limitNanos =
                 parts.clock.nanoTime() + RequestArguments.nanos(config.get().requestTimeout());
-        Request.Read<Boolean> read =
-                new Request.Read<>(ReadLevel.LINEARIZABLE, () -> true, Math.min(deadlineNanos, limitNanos));
+        Request.Read<Boolean> read = new Request.Read<>(
+                ReadLevel.LINEARIZABLE,
+                () -> true,
+                Math.min(deadlineNanos, limitNanos),
+                new RequestFuture<>(parts.callbacks, null));
         reader.accept(read);
         read.future.whenComplete((done, failure) -> {
             if (failure == null) {
@@ -134,25 +137,23 @@ public final class ReplicaChecks implements Duty {
         comparisons.receive((StateNotice) message, turn);
     }
 
-    /** Returns whether a later {@link #run} reads this piece of a snapshot. Only for the thread of the loop. */
-    public boolean holds(Effects.ReadChunk chunk) {
-        if (!local.isSupported()) {
-            return false;
+    /** Reads a piece of a snapshot when the gate permits it, or records that the state may become a copy. */
+    @Override
+    public void handle(Object subject, Turn turn) {
+        if (subject instanceof SnapshotMeta received) {
+            if (!local.isProbed() || local.isSupported()) {
+                verdict().receivesSnapshot(received.index());
+            }
+        } else if (local.isSupported()) {
+            gate.hold((Effects.ReadChunk) subject);
+            parts.inbox.wake();
+        } else {
+            parts.reader.accept((Effects.ReadChunk) subject);
         }
-        gate.hold(chunk);
-        parts.inbox.wake();
-        return true;
     }
 
     public OwnVerdict verdict() {
         return comparisons.verdict();
-    }
-
-    /** Records that the state may become a copy. Call it before a piece is stored. Only for the thread of the loop. */
-    public void receivesSnapshot(long index) {
-        if (!local.isProbed() || local.isSupported()) {
-            comparisons.verdict().receivesSnapshot(index);
-        }
     }
 
     @Override

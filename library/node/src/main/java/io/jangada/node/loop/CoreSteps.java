@@ -10,6 +10,7 @@ import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
+import io.jangada.core.model.Invariants;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
@@ -22,6 +23,7 @@ import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.RequestErrors;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +51,7 @@ public final class CoreSteps implements Turn {
     private final Inbox<?> inbox;
     private final Clock clock;
     private final UnaryOperator<Message> complete = this::complete;
+    private final Consumer<Object> toDuty = this::passToDuty;
     private NodeConfig config;
     private long nowNanos;
 
@@ -123,6 +126,11 @@ public final class CoreSteps implements Turn {
         executor.send(complete(message));
     }
 
+    @Override
+    public void passToDuty(Object subject) {
+        duties.handle(subject, this);
+    }
+
     /** Adds the replicas to a message, and to an answer to a heartbeat what the core does not know. */
     private Message complete(Message message) {
         return raft.address(
@@ -167,6 +175,9 @@ public final class CoreSteps implements Turn {
         }
         RaftStatus previous = status.raft();
         RaftStatus current = raft.status();
+        Invariants.require(
+                current.term() >= previous.term() && current.commitIndex() >= previous.commitIndex(),
+                "the term or the commit index has fallen");
         boolean changed = !reports.isReported(previous, current, raft);
         // Before the effects, so that the caller of a request that they complete sees its result in the status.
         if (changed) {
@@ -174,7 +185,7 @@ public final class CoreSteps implements Turn {
         } else {
             status.advance(current);
         }
-        executor.execute(effects, complete, nanos);
+        executor.execute(effects, complete, toDuty, nanos);
         if (changed) {
             changed();
             statusChanged(previous, current);

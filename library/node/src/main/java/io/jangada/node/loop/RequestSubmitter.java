@@ -19,8 +19,6 @@ import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.duty.Turn;
-import io.jangada.node.leadership.AutomaticTransfers;
-import io.jangada.node.life.PeerSurvey;
 import io.jangada.node.life.Standing;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
@@ -37,7 +35,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the requests of clients from the inbox, rejects those that cannot succeed, and submits the others to the core.
@@ -52,11 +49,8 @@ public final class RequestSubmitter<R> {
     private final OpenRequests<R> requests;
     private final Applier<R> applier;
     private final Standing standing;
-    private final LoopMeter meter;
     private final CommandAdmission admission;
     private final CommandForwarder commands;
-    private final AutomaticTransfers transfers;
-    private final @Nullable PeerSurvey survey;
     private final Clock clock;
 
     /** The answers that were not sent, in order. If there are too many, the oldest are dropped. */
@@ -68,22 +62,16 @@ public final class RequestSubmitter<R> {
             OpenRequests<R> requests,
             Applier<R> applier,
             Standing standing,
-            LoopMeter meter,
             CommandAdmission admission,
             CommandForwarder commands,
-            AutomaticTransfers transfers,
-            @Nullable PeerSurvey survey,
             Clock clock) {
         this.config = config;
         this.inbox = inbox;
         this.requests = requests;
         this.applier = applier;
         this.standing = standing;
-        this.meter = meter;
         this.admission = admission;
         this.commands = commands;
-        this.transfers = transfers;
-        this.survey = survey;
         this.clock = clock;
     }
 
@@ -129,7 +117,7 @@ public final class RequestSubmitter<R> {
         long nowNanos = clock.nanoTime();
         takeOrdered(REQUESTS_PER_TURN, command -> take(command, batch, turn), requests::addBarrier);
         takeReads(batch, turn, nowNanos);
-        meter.requestsTaken(batch);
+        applier.stages().taken(batch);
         submit(batch, turn);
         takeOperations(turn);
         return true;
@@ -137,18 +125,25 @@ public final class RequestSubmitter<R> {
 
     /** Takes commands and barriers in their order, until the limit is reached. Never divides a batch. */
     private void takeOrdered(int limit, Consumer<Request.Propose<R>> commands, Consumer<Request.Read<?>> barriers) {
-        Inbox.Ordered<R> next = inbox.pollProposal();
-        for (int taken = 1; next != null; taken++) {
-            Inbox.Ordered<R> following = null;
+        int taken = 0;
+        for (Inbox.Ordered<R> next = inbox.pollProposal();
+                next != null;
+                next = taken < limit ? inbox.pollProposal() : null) {
             if (next instanceof Request.Propose<R> command) {
-                following = command.takeNext();
+                taken++;
                 inbox.count(-1, -command.weight);
                 commands.accept(command);
+            } else if (next instanceof Inbox.Commands<R> batch) {
+                taken += batch.all().size();
+                for (Request.Propose<R> command : batch.all()) {
+                    inbox.count(-1, -command.weight);
+                    commands.accept(command);
+                }
             } else if (next instanceof Inbox.Barrier<R> barrier) {
+                taken++;
                 inbox.count(-1, 0);
                 barriers.accept(barrier.read());
             }
-            next = following == null && taken < limit ? inbox.pollProposal() : following;
         }
     }
 
@@ -212,8 +207,8 @@ public final class RequestSubmitter<R> {
                 turn.step(next.event());
             } else if (requests.hasRoomForOperation()) {
                 requests.add(next);
-                if (next instanceof GroupOperation.Change change && survey != null) {
-                    survey.requested(change.change);
+                if (next instanceof GroupOperation.Change change) {
+                    turn.passToDuty(change.change);
                 }
                 submit(next, turn);
             } else {
@@ -284,7 +279,7 @@ public final class RequestSubmitter<R> {
             read.future.thenRun(() -> inbox.report(again));
             inbox.offer(read);
         } else if (status.leads()) {
-            transfers.request(transfer.target, clock.nanoTime(), turn);
+            turn.passToDuty(transfer);
         } else {
             turn.send(status.leader(), new Notice.Transfer(status.term(), transfer.target));
         }
@@ -333,8 +328,6 @@ public final class RequestSubmitter<R> {
             for (int i = 0; i < batch.commands().size() && !batch.isQuery(); i++) {
                 requests.notSent(batch.firstId() + i, clock.nanoTime());
             }
-        } else if (message instanceof ForwardRequest request && content == null) {
-            requests.notSent(request.requestId(), clock.nanoTime());
         } else if (message instanceof ChangeRequest request) {
             requests.notSent(request.requestId(), clock.nanoTime());
         } else if (message instanceof ReadIndexRequest request) {
@@ -349,7 +342,6 @@ public final class RequestSubmitter<R> {
 
     /** Repeats what was lost while there was no connection to this peer. */
     void connected(NodeId peer, Turn turn) {
-        commands.connected(peer);
         List<Message> again = new ArrayList<>();
         answers.removeIf(answer -> answer.to().equals(peer) && again.add(answer));
         again.forEach(turn::send);
@@ -361,7 +353,7 @@ public final class RequestSubmitter<R> {
     /** Handles a change of term, role or leader, or a new connection to the leader. */
     void leadershipChanged(RaftStatus status, Turn turn) {
         boolean follows = !status.leads() && !status.leader().isNone();
-        commands.leaderChanged(turn, clock.nanoTime());
+        commands.leaderChanged(clock.nanoTime());
         submit(requests.leadershipChanged(status), turn);
         if (follows && requests.proposals().isPaused()) {
             // A read makes the leader announce its first commit at once, which decides the commands.

@@ -33,15 +33,9 @@ class DutiesTest {
         }
         work();
 
-        assertThat(visited).containsExactlyInAnyOrder("AutomaticTransfers", "Fitness", "Lateness");
+        assertThat(visited).containsExactlyInAnyOrder("AutomaticTransfers", "Lateness");
         assertThat(created)
-                .containsExactlyInAnyOrder(
-                        "AutomaticTransfers",
-                        "CommandForwarder",
-                        "Fitness",
-                        "InstanceDriver",
-                        "Lateness",
-                        "ReplicaChecks");
+                .containsExactlyInAnyOrder("AutomaticTransfers", "InstanceDriver", "Lateness", "ReplicaChecks");
     }
 
     @Test

@@ -18,17 +18,9 @@ final class NodeShapeRules {
             Set.of("Request", "GroupOperation", "RestoreRequest", "NodeWiring", "WorkerPool");
 
     /**
-     * The released methods {@code Worker.onWork}, {@code LocalNode.start} and those of {@code SharedTransport} set the
-     * callbacks of these classes. A future gets its executor when a node accepts the request.
+     * {@code LocalNode.assemble} creates a node without threads. These two classes connect it to those of its start.
      */
-    private static final Set<String> SET_THROUGH_THE_API = Set.of(
-            "SignalledWorker",
-            "Inbox",
-            "CallbackExecutor",
-            "SharedJournal",
-            "HostMemory",
-            "HostHeartbeats",
-            "RequestFuture");
+    private static final Set<String> SET_AT_THE_START = Set.of("Signal", "CallbackExecutor");
 
     /** Released static methods and wrappers give these classes no argument that could carry the value. */
     private static final Set<String> THREAD_LOCALS = Set.of("GroupScope", "SnapshotCalls", "SessionListener");
@@ -66,6 +58,14 @@ final class NodeShapeRules {
             .haveNameMatching("io\\.jangada\\.node\\.(LocalNode(\\$.*)?|NodeWiring)")
             .because("the node connects its parts, and they do not call it");
 
+    static final ArchRule THE_LOOP_KNOWS_NO_DUTY = noClasses()
+            .that()
+            .haveNameMatching("io\\.jangada\\.node\\.(loop\\..*|host\\.HostedLoop(\\$.*)?)")
+            .should()
+            .dependOnClassesThat()
+            .implement("io.jangada.node.duty.Duty")
+            .because("a duty gets its input by type, and the loop reads only values");
+
     private NodeShapeRules() {}
 
     private static JavaClass outermost(JavaClass type) {
@@ -89,7 +89,7 @@ final class NodeShapeRules {
     private static boolean isCallback(JavaField field) {
         String type = field.getRawType().getName();
         return field.getOwner().getPackageName().startsWith("io.jangada.node")
-                && !SET_THROUGH_THE_API.contains(field.getOwner().getSimpleName())
+                && !SET_AT_THE_START.contains(field.getOwner().getSimpleName())
                 && (type.startsWith("java.util.function.")
                         || type.equals("java.lang.Runnable")
                         || type.equals("java.util.concurrent.Executor"));
