@@ -8,6 +8,7 @@ import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.core.config.Limits;
+import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.model.LogPosition;
 import java.time.Duration;
@@ -145,15 +146,20 @@ class BatchesAndBarriersTest {
 
     @Test
     void aBarrierWaitsForARepeatedCommandButNotForLaterOnes() {
-        group.connectAsOlderRelease();
         group.notSent = message -> message instanceof ForwardRequest;
         CompletableFuture<String> earlier = follower.propose(Group.bytes("a"));
         CompletableFuture<Long> barrier = follower.barrier(Duration.ofSeconds(4));
-        CompletableFuture<String> later = follower.propose(Group.bytes("c"));
         group.pass(200);
+        group.notSent = message -> false;
+        group.lost = message -> message instanceof AppendResponse;
+        group.connectAll();
+        group.settle();
+        group.notSent = message -> message instanceof ForwardRequest;
+        CompletableFuture<String> later = follower.propose(Group.bytes("c"));
+        group.settle();
         assertThat(barrier).isNotDone();
-        group.notSent = message -> message instanceof ForwardRequest request && request.command()[0] == 'c';
-        group.pass(100);
+        group.lost = message -> false;
+        group.pass(200);
         assertThat(earlier).isCompletedWithValue("a#1");
         assertThat(barrier).isCompleted();
         assertThat(later).isNotDone();

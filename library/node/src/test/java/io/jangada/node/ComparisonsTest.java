@@ -13,7 +13,6 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.internal.MarkFolder;
-import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
@@ -34,7 +33,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -364,22 +362,6 @@ class ComparisonsTest {
         assertThat(requireNonNull(status(2).divergence()).suspects()).isEqualTo(ids(3));
     }
 
-    /** A custom transport can report all features for a peer of an earlier release, which ignores the notices. */
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2})
-    void aPeerThatAnswersNoNoticeDelaysReadinessAndComparisonsOnlyForALimitedTime(long old) {
-        start(3, 0);
-        group.lost = message -> message.to().value() == old && ExtensionCodec.decode(message) instanceof StateNotice;
-        group.lost = group.lost.or(
-                message -> message.from().value() == old && ExtensionCodec.decode(message) instanceof StateNotice);
-        restart(3, 2);
-        for (int seconds = 0; seconds < 200 && !status(3).ready(); seconds++) {
-            group.pass(1_000);
-        }
-        assertThat(status(3).ready()).isTrue();
-        await(group.node(3).compareStates(Duration.ofDays(1)).handle((result, failure) -> true));
-    }
-
     @Test
     void anotherFormatAndAnUnreadableStateAreNotCompared() {
         start(5, 0);
@@ -408,13 +390,6 @@ class ComparisonsTest {
         group.node(2).close();
         assertThatThrownBy(() -> await(open)).hasCauseInstanceOf(NodeClosedException.class);
         assertThatThrownBy(() -> compare(2)).hasCauseInstanceOf(NodeClosedException.class);
-    }
-
-    @Test
-    void aMemberWithAnOlderReleaseHasVersionZero() {
-        start(3, 0);
-        requireNonNull(group.receivers.get(NodeId.of(1))).peerConnected(NodeId.of(3), 0, Set.of());
-        assertThat(await(group.node(1).lowestStateMachineVersion())).isZero();
     }
 
     @Test

@@ -1,11 +1,10 @@
 package io.jangada.node;
 
+import static io.jangada.node.Group.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
-import io.jangada.core.message.ForwardOutcome;
-import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
@@ -33,11 +32,8 @@ class FailoverTest {
     private final LocalNode<String> other = group.node(idOf(one).value() % 3 + 1);
 
     FailoverTest() {
-        group.connectWithBatches();
-    }
-
-    private static NodeId idOf(LocalNode<String> node) {
-        return node.status().raft().self();
+        group.connectAll();
+        group.settle();
     }
 
     private static List<byte[]> commands(String... texts) {
@@ -47,7 +43,7 @@ class FailoverTest {
     /** No time passes, so no timeout helps. */
     private void loseLeader() {
         group.cutOff.add(idOf(leader));
-        group.receivers.values().forEach(receiver -> receiver.peerUnreachable(idOf(leader)));
+        group.reportUnreachable(idOf(leader).value());
         group.settle();
     }
 
@@ -193,10 +189,9 @@ class FailoverTest {
         SplittableRandom random = new SplittableRandom(seed);
         Group nodes = new Group(random.nextBoolean() ? 3 : 5, true);
         nodes.elect();
-        if (seed % 4 == 1) {
-            nodes.connectAsOlderRelease();
-        } else if (seed % 2 == 0) {
-            nodes.connectWithBatches();
+        if (seed % 4 != 3) {
+            nodes.connectAll();
+            nodes.settle();
         }
         nodes.withoutOrigins = message -> seed % 2 == 1 && random.nextInt(4) == 0;
         List<Message> late = new ArrayList<>();
@@ -235,23 +230,5 @@ class FailoverTest {
         assertThat(nodes.machine(NodeId.of(1)).applied)
                 .as("seed %d", seed)
                 .hasSizeBetween(answers.size(), results.size());
-    }
-
-    /** An erased leader of an older release does not know what it has appended, and rejects the repetition. */
-    @Test
-    void theRejectionOfARepeatedCommandProvesNothing() {
-        group.connectAsOlderRelease();
-        List<Message> lost = new ArrayList<>();
-        group.lost = message -> message.term() == 1 && message.to().equals(idOf(one)) && lost.add(message);
-        CompletableFuture<String> result = one.propose(Group.bytes("a"));
-        group.settle();
-        group.connectAsOlderRelease();
-        group.settle();
-        long id = ((ForwardResponse) lost.get(0)).requestId();
-        group.redeliver(new ForwardResponse(idOf(leader), idOf(one), 1, id, ForwardOutcome.NOT_LEADER, 0, 0));
-        group.settle();
-        loseLeader();
-        assertThat(result).isCompletedWithValue("a#1");
-        assertThat(applied()).containsExactly("a");
     }
 }

@@ -150,16 +150,4 @@ class ForwardedCommandsTest {
         group.pass(200);
         assertThat(machineOf(leader).applied).containsExactly("first", "a", "b");
     }
-
-    @Test
-    void aCommandFailsIfAnOlderLeaderHasAcceptedALaterOne() {
-        group.connectAsOlderRelease();
-        group.notSent = message -> message instanceof ForwardRequest request && request.command()[0] == 'a';
-        List<CompletableFuture<String>> commands = follower.proposeAll(List.of(Group.bytes("a"), Group.bytes("b")));
-        group.settle();
-        group.notSent = message -> false;
-        group.pass(1_000);
-        assertThat(Outcome.failureOf(commands.get(0))).hasMessageContaining("a later command");
-        assertThat(machineOf(leader).applied).containsExactly("b");
-    }
 }

@@ -2,7 +2,6 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.PreVoteRequest;
@@ -14,7 +13,6 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -41,7 +39,7 @@ class FoundingTest {
     }
 
     private LocalNode<String> foundWithLeaderOne() {
-        group.connectAll(true);
+        group.connectAll();
         LocalNode<String> leader = group.elect();
         group.pass(200);
         if (leader != group.node(1)) {
@@ -78,7 +76,7 @@ class FoundingTest {
     @Test
     void theTransportLearnsTheIdentityOnlyWhenItIsCommitted() {
         group.lost = message -> message instanceof AppendResponse;
-        group.connectAll(true);
+        group.connectAll();
         LocalNode<String> leader = group.elect();
         group.pass(200);
         long identity = leader.status().raft().currentMembership().identity();
@@ -101,7 +99,7 @@ class FoundingTest {
         group.restart(ONE);
         erase(TWO);
         erase(THREE);
-        group.connectAll(true);
+        group.connectAll();
         assertTwoAndThreeAreRejected();
     }
 
@@ -110,7 +108,7 @@ class FoundingTest {
         removeTwoAndThree(foundWithLeaderOne());
         erase(TWO);
         erase(THREE);
-        group.connectAll(true);
+        group.connectAll();
         assertTwoAndThreeAreRejected();
     }
 
@@ -121,7 +119,7 @@ class FoundingTest {
         erase(TWO);
         erase(THREE);
         group.pass(1_800);
-        group.connectAll(true);
+        group.connectAll();
         group.pass(1_800);
         group.cutOff.clear();
         assertTwoAndThreeAreRejected();
@@ -141,14 +139,9 @@ class FoundingTest {
     void aRefusedConnectionCountsAsARejection() {
         group.cutOff.add(ONE);
         for (NodeId id : List.of(TWO, THREE)) {
-            MessageReceiver receiver = Objects.requireNonNull(group.receivers.get(id));
-            receiver.peerRefused(ONE);
+            group.receiver(id).peerRefused(ONE);
         }
         assertTwoAndThreeAreRejected();
-    }
-
-    private MessageReceiver receiver(NodeId id) {
-        return Objects.requireNonNull(group.receivers.get(id));
     }
 
     private LocalNode<String> restartOneAsOnlyVoter() {
@@ -164,8 +157,8 @@ class FoundingTest {
     @Test
     void anOnlyVoterFoundsItsGroupWhenTheDelayEnds() {
         LocalNode<String> node = restartOneAsOnlyVoter();
-        receiver(ONE).peerRefused(TWO);
-        receiver(ONE).peerKnowsGroup(THREE, true);
+        group.receiver(ONE).peerRefused(TWO);
+        group.receiver(ONE).peerKnowsGroup(THREE, true);
         group.pass(20);
         assertThat(node.status().raft().leads()).isTrue();
     }
@@ -173,12 +166,12 @@ class FoundingTest {
     @Test
     void anErasedOnlyVoterIsRejectedByMembersThatJoinedLater() {
         LocalNode<String> node = restartOneAsOnlyVoter();
-        receiver(ONE).peerDisowned(TWO);
+        group.receiver(ONE).peerDisowned(TWO);
         group.pass(10_000);
         assertThat(node.status().rejectedBy()).isEqualTo(TWO);
         assertThat(node.status().raft().term()).isZero();
 
-        receiver(ONE).peerKnowsGroup(TWO, false);
+        group.receiver(ONE).peerKnowsGroup(TWO, false);
         group.pass(1_000);
         assertThat(node.status().raft().leads()).isTrue();
     }
@@ -186,11 +179,11 @@ class FoundingTest {
     @Test
     void theIdentityOfAPeerOutweighsItsAnswer() {
         group.lost = message -> message.from().equals(ONE) && !(message instanceof ReadIndexResponse);
-        List.of(TWO, THREE).forEach(id -> receiver(id).peerKnowsGroup(ONE, true));
+        List.of(TWO, THREE).forEach(id -> group.receiver(id).peerKnowsGroup(ONE, true));
         group.pass(10_000);
         assertThat(group.nodes.values()).noneMatch(node -> node.status().raft().leads());
 
-        List.of(TWO, THREE).forEach(id -> receiver(id).peerKnowsGroup(ONE, false));
+        List.of(TWO, THREE).forEach(id -> group.receiver(id).peerKnowsGroup(ONE, false));
         group.elect();
     }
 
@@ -204,9 +197,9 @@ class FoundingTest {
         group.cutOff.add(first);
         erase(THREE);
         if (disowned) {
-            receiver(THREE).peerDisowned(first);
+            group.receiver(THREE).peerDisowned(first);
         } else {
-            receiver(THREE).peerRefused(first);
+            group.receiver(THREE).peerRefused(first);
         }
         group.pass(10_000);
         assertThat(group.node(3).status().raft().commitIndex() == 0).isEqualTo(disowned);
@@ -243,7 +236,7 @@ class FoundingTest {
         group.cutOff.clear();
         group.cutOff.add(first.status().raft().self());
         erase(THREE);
-        group.connectAll(true);
+        group.connectAll();
         group.elect();
         group.pass(500);
         assertThat(group.machine(THREE).applied).containsExactly("a");
@@ -295,7 +288,8 @@ class FoundingTest {
                 .toList();
         erased.forEach(this::erase);
         group.lost = message -> message.from().equals(survivor) && message instanceof PreVoteRequest;
-        group.connectWithBatches();
+        group.connectAll();
+        group.settle();
         group.pass(4_000);
         group.lost = message -> !returns && message.from().equals(survivor);
         group.pass(10_000);

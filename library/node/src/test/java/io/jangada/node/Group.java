@@ -1,5 +1,7 @@
 package io.jangada.node;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
@@ -18,7 +20,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.node.bootstrap.InstanceTransport;
@@ -27,11 +28,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,14 +39,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group of nodes that a test steps in virtual time, over a network without delay. */
-public final class Group {
-    public static final long MILLISECOND = 1_000_000;
-
+public final class Group extends VirtualRig {
     /** Keeps all applied commands in order. */
     public static final class RecordingMachine implements StateMachine<String> {
         public final List<String> applied = new ArrayList<>();
@@ -189,15 +186,12 @@ public final class Group {
     public int inboxCapacity = 1 << 16;
 
     public Predicate<Message> lost = message -> false;
-    /** The appends that lose the origins of their entries, as with an older release. */
+    /** The appends that lose the origins of their entries, as entries from the disk or over a custom transport do. */
     Predicate<Message> withoutOrigins = message -> false;
 
     /** The messages that the transport reports as not sent. */
     Predicate<Message> notSent = message -> false;
 
-    final Map<NodeId, MessageReceiver> receivers = new HashMap<>();
-    private final Deque<Message> network = new ArrayDeque<>();
-    public long nowNanos = 1_000 * MILLISECOND;
     /** The number of messages that were not lost. */
     long sent;
 
@@ -212,6 +206,7 @@ public final class Group {
     /** Creates a group whose last members are witnesses. */
     Group(Setup setup, int witnesses) {
         this.setup = setup;
+        nowNanos = 1_000 * MILLISECOND;
         List<NodeId> ids = new ArrayList<>();
         for (int i = 1; i <= setup.size(); i++) {
             ids.add(NodeId.of(i));
@@ -249,7 +244,7 @@ public final class Group {
                 setup.snapshots());
         StateMachine<String> machine =
                 otherMachines.getOrDefault(id, () -> machine(id)).get();
-        nodes.put(id, LocalNode.assemble(config, ports(id), machine, ++runs));
+        nodes.put(id, start(config, ports(id), machine, ++runs));
     }
 
     /** Restarts a node with the contents of its disk. A state machine without a store of its own starts empty. */
@@ -263,13 +258,9 @@ public final class Group {
     }
 
     private LocalNode.Ports ports(NodeId id) {
-        MemoryStorage storage = storages.get(id);
-        if (storage == null) {
-            throw new IllegalStateException("no storage for " + id);
-        }
         InstanceSetup instance = instances.get(id);
         Transport transport = instance == null ? transportOf(id) : new InstanceTransport(transportOf(id), instance);
-        return new LocalNode.Ports(storage, snapshots(id), transport, new Clock() {
+        return new LocalNode.Ports(storage(id), snapshots(id), transport, new Clock() {
             @Override
             public long nanoTime() {
                 return nowNanos;
@@ -283,19 +274,13 @@ public final class Group {
     }
 
     private Transport transportOf(NodeId id) {
-        return new Transport() {
-            @Override
-            public void register(GroupId group, MessageReceiver receiver) {
-                receivers.put(id, receiver);
-            }
-
+        return new Wire(id.value()) {
             @Override
             public void send(GroupId group, Message message) {
-                MessageReceiver sender = receivers.get(id);
-                if (sender != null && notSent.test(message)) {
-                    sender.notSent(message);
+                if (notSent.test(message)) {
+                    receiver(id).notSent(message);
                 } else if (!cutOff.contains(message.from()) && !cutOff.contains(message.to()) && !lost.test(message)) {
-                    network.add(message);
+                    redeliver(message);
                     sent++;
                 }
             }
@@ -304,116 +289,66 @@ public final class Group {
             public void members(GroupId group, Membership current) {
                 reportedMemberships.put(id, current);
             }
-
-            @Override
-            public void close() {}
         };
     }
 
     public LocalNode<String> node(long id) {
-        LocalNode<String> node = nodes.get(NodeId.of(id));
-        if (node == null) {
-            throw new IllegalStateException("no node " + id);
-        }
-        return node;
+        return requireNonNull(nodes.get(NodeId.of(id)));
     }
 
     public MemorySnapshots snapshots(NodeId id) {
-        MemorySnapshots store = snapshots.get(id);
-        if (store == null) {
-            throw new IllegalStateException("no snapshots of " + id);
-        }
-        return store;
+        return requireNonNull(snapshots.get(id));
     }
 
     public MemoryStorage storage(NodeId id) {
-        MemoryStorage storage = storages.get(id);
-        if (storage == null) {
-            throw new IllegalStateException("no storage of " + id);
-        }
-        return storage;
+        return requireNonNull(storages.get(id));
     }
 
     public RecordingMachine machine(NodeId id) {
-        RecordingMachine machine = machines.get(id);
-        if (machine == null) {
-            throw new IllegalStateException("no state machine of " + id);
-        }
-        return machine;
+        return requireNonNull(machines.get(id));
     }
 
-    /** Runs the workers and delivers messages until nothing more happens at the current time. */
+    MessageReceiver receiver(NodeId id) {
+        return requireNonNull(receivers.get(new Place(id.value(), GroupId.FIRST.value())));
+    }
+
+    /** Runs each worker at least once, because a test can call a worker or change its disk without a signal. */
+    @Override
     public void settle() {
-        for (int quiet = 0, steps = 0; quiet < 3; steps++) {
-            if (steps > 1_000_000) {
-                throw new AssertionError("The nodes send messages without end, such as " + network.peek());
-            }
-            Message message = network.poll();
-            if (message == null) {
-                List.copyOf(nodes.keySet()).stream()
-                        .filter(id -> !paused.contains(id))
-                        .forEach(id -> run(id, nowNanos));
-                quiet = network.isEmpty() ? quiet + 1 : 0;
-            } else {
-                MessageReceiver receiver = receivers.get(message.to());
-                if (receiver != null) {
-                    receiver.receive(carry(message));
-                }
-                quiet = 0;
-            }
-        }
+        wakeWorkers();
+        super.settle();
     }
 
-    /** Runs each worker of a node once, as a thread would that read the clock at this time. */
-    void run(NodeId id, long lookedAtNanos) {
-        for (Worker worker : node(id.value()).workers()) {
-            if (worker instanceof Journal) {
-                worker.runOnce(lookedAtNanos - syncMillis.getOrDefault(id, 0L) * MILLISECOND);
-            } else if (!(worker instanceof Applier && blocked.contains(id))) {
-                worker.runOnce(lookedAtNanos);
-            }
-        }
+    @Override
+    protected boolean isBlocked(Place place, Worker worker) {
+        NodeId id = NodeId.of(place.host());
+        return paused.contains(id) || (worker instanceof Applier && blocked.contains(id));
+    }
+
+    @Override
+    protected long step(Place place, Worker worker, long atNanos) {
+        long syncNanos = syncMillis.getOrDefault(NodeId.of(place.host()), 0L) * MILLISECOND;
+        long lagNanos = worker instanceof Journal ? syncNanos : 0;
+        long next = worker.runOnce(atNanos - lagNanos);
+        return next == Long.MAX_VALUE ? next : next + lagNanos;
     }
 
     /** Reports to each node a connection to every other node, with its incarnation. */
     void connectAll() {
-        connectAll(false);
-    }
-
-    void connectAll(boolean readsIdentity) {
-        receivers.forEach((id, receiver) -> nodes.keySet().forEach(peer -> {
-            if (!peer.equals(id)) {
-                receiver.peerConnected(peer, incarnations.getOrDefault(peer, 0L), readsIdentity);
-            }
-        }));
-    }
-
-    /** Reports connections between nodes that forward each command alone, as release 0.5.0 does. */
-    void connectAsOlderRelease() {
-        connectWith(EnumSet.complementOf(EnumSet.of(PeerFeature.ORDERED_COMMANDS, PeerFeature.GROUP_IDENTITY)));
-    }
-
-    /** Reports connections between nodes that forward batches, so that they need not ask each other. */
-    void connectWithBatches() {
-        connectWith(EnumSet.complementOf(EnumSet.of(PeerFeature.GROUP_IDENTITY)));
-    }
-
-    private void connectWith(Set<PeerFeature> features) {
-        receivers.forEach((id, receiver) -> nodes.keySet().stream()
-                .filter(peer -> !peer.equals(id))
-                .forEach(peer -> receiver.peerConnected(peer, incarnations.getOrDefault(peer, 0L), features)));
-        settle();
+        receivers.forEach((place, receiver) -> nodes.keySet().stream()
+                .filter(peer -> peer.value() != place.host())
+                .forEach(peer -> connect(receiver, peer, incarnations.getOrDefault(peer, 0L))));
     }
 
     /** Delivers a message again. */
     public void redeliver(Message message) {
-        network.add(message);
+        deliverAt(nowNanos, GroupId.FIRST, carry(message));
     }
 
-    public void pass(long milliseconds) {
-        for (long passed = 0; passed < milliseconds; passed += 10) {
-            nowNanos += 10 * MILLISECOND;
-            settle();
+    /** Lets at most 20 seconds pass. */
+    void passUntil(BooleanSupplier condition) {
+        for (int i = 0; i < 2_000 && !condition.getAsBoolean(); i++) {
+            pass(10);
         }
     }
 
@@ -437,6 +372,10 @@ public final class Group {
                 .filter(node -> node != leader)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    static NodeId idOf(LocalNode<?> node) {
+        return node.status().raft().self();
     }
 
     public static byte[] bytes(String text) {

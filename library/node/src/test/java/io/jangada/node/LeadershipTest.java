@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import static io.jangada.node.Group.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.Leadership;
@@ -27,10 +28,6 @@ class LeadershipTest {
     private final LocalNode<String> leader = group.elect();
     private final LocalNode<String> follower = group.followerOf(leader);
     private final List<Leadership<String>> started = new ArrayList<>();
-
-    private static NodeId idOf(LocalNode<String> node) {
-        return node.status().raft().self();
-    }
 
     private void depose() {
         group.cutOff.add(idOf(leader));

@@ -27,7 +27,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class LocalNodeTest {
-
     private static RaftException failureOf(CompletableFuture<?> future) {
         assertThat(future).isCompletedExceptionally();
         ThrowingCallable join = future::join;
@@ -212,7 +211,8 @@ class LocalNodeTest {
         LocalNode<String> leader = group.elect();
         LocalNode<String> follower = group.followerOf(leader);
         List<Message> forwards = new ArrayList<>();
-        group.connectWithBatches();
+        group.connectAll();
+        group.settle();
         group.lost = message -> {
             if (message instanceof ForwardRequest) {
                 forwards.add(message);

@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import static io.jangada.node.Group.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.NodeEvent;
@@ -30,10 +31,6 @@ class NodeEventsTest {
             events.put(id, seen);
             node.observe(NodeEvent.class, seen::add);
         });
-    }
-
-    private static NodeId idOf(LocalNode<String> node) {
-        return node.status().raft().self();
     }
 
     private <E extends NodeEvent> List<E> eventsOf(LocalNode<String> node, Class<E> type) {

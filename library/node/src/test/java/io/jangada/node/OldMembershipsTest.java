@@ -33,7 +33,7 @@ class OldMembershipsTest {
             group.incarnations.put(node, 100 + node.value());
             group.restart(node);
         }
-        group.connectAll(true);
+        group.connectAll();
         leader = group.elect();
         group.pass(200);
         follower = group.followerOf(leader).status().raft().self();
@@ -58,7 +58,7 @@ class OldMembershipsTest {
 
     private void observe(LocalNode<String> node) {
         node.observe(NodeEvent.Removed.class, removals::add);
-        group.connectAll(true);
+        group.connectAll();
     }
 
     /** Sends the node the leader's log up to this index, as a slow connection would before it breaks. */

@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import static io.jangada.node.Group.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.NodeStatus;
@@ -34,10 +35,6 @@ class OperationsTest {
 
     private final Group group = new Group(Group.Setup.of(3));
     private final LocalNode<String> leader = group.elect();
-
-    private static NodeId idOf(LocalNode<String> node) {
-        return node.status().raft().self();
-    }
 
     private void propose(LocalNode<String> node, String command) {
         CompletableFuture<String> done = node.propose(Group.bytes(command));

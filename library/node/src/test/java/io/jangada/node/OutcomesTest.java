@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Each request ends exactly once, with the correct outcome, and each queue has a limit. */
 class OutcomesTest {
-
     /**
      * Regression: the read left the loop before this node had committed its index, which never happened, so the read
      * never ended.
@@ -161,7 +160,8 @@ class OutcomesTest {
         LocalNode<String> follower = group.followerOf(leader);
         group.withoutOrigins = message -> true;
         List<Message> forwards = new ArrayList<>();
-        group.connectWithBatches();
+        group.connectAll();
+        group.settle();
         group.lost = message -> {
             if (message instanceof ForwardRequest) {
                 forwards.add(message);

@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import static io.jangada.node.Group.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.ReadLevel;
@@ -19,10 +20,6 @@ class PausedFollowerTest {
     private final NodeId old = idOf(leader);
     private final NodeId paused = others().get(0);
     private final NodeId rival = others().get(1);
-
-    private static NodeId idOf(LocalNode<String> node) {
-        return node.status().raft().self();
-    }
 
     private List<NodeId> others() {
         return group.nodes.keySet().stream()
@@ -48,7 +45,7 @@ class PausedFollowerTest {
         while (group.node(rival.value()).status().raft().role() != RoleName.PRE_CANDIDATE) {
             group.pass(10);
         }
-        group.run(paused, lookedAtNanos);
+        group.node(paused.value()).workers().forEach(worker -> worker.runOnce(lookedAtNanos));
         group.paused.clear();
         // The leader receives the answer to its heartbeat, and nothing after it.
         group.settle();

@@ -27,7 +27,7 @@ class RestartAfterRemovalTest {
             group.incarnations.put(node, 100 + node.value());
             group.restart(node);
         }
-        group.connectAll(true);
+        group.connectAll();
         leader = group.elect();
         group.pass(200);
         id = group.followerOf(leader).status().raft().self();
@@ -43,7 +43,7 @@ class RestartAfterRemovalTest {
     private void assertLearnsAfterRestart() {
         long term = leader.status().raft().term();
         LocalNode<String> node = group.restart(id);
-        group.connectAll(true);
+        group.connectAll();
         List<NodeEvent> events = new ArrayList<>();
         node.observe(NodeEvent.Removed.class, events::add);
         group.pass(2_500);
@@ -117,20 +117,9 @@ class RestartAfterRemovalTest {
         group.cutOff.addAll(group.membership.members());
         group.cutOff.remove(id);
         LocalNode<String> node = group.restart(added);
-        group.connectAll(true);
+        group.connectAll();
         group.pass(3_000);
         assertThat(node.status().removed()).isFalse();
-    }
-
-    @Test
-    void theIncarnationsOfTheMembersReplaceTheComparisonOfIdentities() {
-        group.cutOff.add(id);
-        assertThat(change(new MembershipStep.Remove(id))).isCompleted();
-        group.cutOff.clear();
-        LocalNode<String> node = group.restart(id);
-        group.connectAll(false);
-        group.pass(2_500);
-        assertThat(node.status().removed()).isTrue();
     }
 
     @Test
@@ -139,7 +128,7 @@ class RestartAfterRemovalTest {
         group.lost = AppendResponse.class::isInstance;
         assertThat(change(new MembershipStep.Remove(id))).isNotDone();
         LocalNode<String> node = group.restart(id);
-        group.connectAll(true);
+        group.connectAll();
         group.pass(3_000);
         assertThat(node.status().raft().currentMembership().isMember(id)).isFalse();
         assertThat(node.status().removed()).isFalse();

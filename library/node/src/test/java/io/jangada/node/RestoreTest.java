@@ -1,7 +1,6 @@
 package io.jangada.node;
 
 import static io.jangada.node.Group.bytes;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +21,6 @@ import io.jangada.core.message.RepairRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.node.apply.LoggedBackup;
 import java.io.IOException;
@@ -31,7 +29,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -414,25 +411,6 @@ class RestoreTest {
 
         assertThat(failureOf(restore.future())).isInstanceOf(SnapshotFailedException.class);
         assertThat(next).isCompletedWithValue("delete#2");
-    }
-
-    @Test
-    void aMemberOfAnOlderVersionPreventsARestoreUntilItIsUpgraded() {
-        NodeId old = id(group.followerOf(leader));
-        long lastIndex = leader.status().raft().lastIndex();
-        requireNonNull(group.receivers.get(id(leader))).peerConnected(old, 0, Set.of(PeerFeature.WITNESSES));
-        CompletableFuture<Long> rejected = restore("a");
-        group.pass(100);
-        assertThat(failureOf(rejected))
-                .isInstanceOf(SnapshotFailedException.class)
-                .hasMessageContaining("[" + old + "] run an older version");
-        assertThat(leader.status().raft().lastIndex()).isEqualTo(lastIndex);
-
-        requireNonNull(group.receivers.get(id(leader))).peerConnected(old, 0, Set.of(PeerFeature.values()));
-        CompletableFuture<Long> restored = restore("a");
-        group.pass(100);
-
-        assertThat(restored).isCompleted();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import static io.jangada.node.Group.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.NodeStatus.Health;
@@ -23,10 +24,6 @@ class SpaceTest {
     private final Group group = new Group(3, true);
     private final LocalNode<String> leader = group.elect();
     private final LocalNode<String> follower = group.followerOf(leader);
-
-    private static NodeId idOf(LocalNode<String> node) {
-        return node.status().raft().self();
-    }
 
     private void set(LocalNode<String> node, SpaceLevel level, long usable) {
         group.storage(idOf(node)).space = new StorageSpace("/data", usable, RESERVE, level);

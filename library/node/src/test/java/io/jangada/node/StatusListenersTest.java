@@ -51,7 +51,7 @@ class StatusListenersTest {
             group.incarnations.put(node, 100 + node.value());
             group.restart(node);
         }
-        group.connectAll(true);
+        group.connectAll();
         LocalNode<String> next = group.elect();
         group.pass(200);
         NodeId id = group.followerOf(next).status().raft().self();
@@ -60,7 +60,7 @@ class StatusListenersTest {
         group.pass(3_000);
         assertThat(change).isCompleted();
         group.restart(id).onStatusChange(seen::add);
-        group.connectAll(true);
+        group.connectAll();
         group.pass(5_000);
         assertThat(last().removed()).isTrue();
     }

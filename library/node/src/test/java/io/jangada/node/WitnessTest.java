@@ -1,12 +1,10 @@
 package io.jangada.node;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.api.Witness;
-import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.config.Options;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.MemberInfo;
@@ -129,7 +127,7 @@ class WitnessTest {
         NodeId self = node.status().raft().self();
         NodeId dead = NodeId.of(self.value() % 3 + 1);
         full.cutOff.add(dead);
-        requireNonNull(full.receivers.get(self)).peerReadsWitnesses(NodeId.of(dead.value() % 3 + 1), true);
+        VirtualRig.connect(full.receiver(self), NodeId.of(dead.value() % 3 + 1), 0);
         full.otherMachines.put(NEW, Witness::new);
         full.add(NEW);
         MembershipChange replace = MembershipChange.of(new MembershipStep.Replace(NEW, MemberInfo.witnessAt(""), dead));
@@ -236,22 +234,5 @@ class WitnessTest {
         assertThat(node.status().failure()).hasMessageContaining("has it as a full member");
         group.otherMachines.remove(NEW);
         assertThatThrownBy(() -> group.restart(NEW)).hasMessageContaining("a witness has written it");
-    }
-
-    @Test
-    void theFirstOneIsRejectedWhileAMemberIsTooOld() {
-        assertThat(change(new MembershipStep.Remove(WITNESS))).isCompleted();
-        MembershipStep add = new MembershipStep.AddLearner(NEW, MemberInfo.witnessAt(""));
-        requireNonNull(group.receivers.get(second)).peerReadsWitnesses(first, false);
-        CompletableFuture<?> forwarded =
-                group.node(second.value()).changeMembership(MembershipChange.of(add), Duration.ofSeconds(1));
-        group.settle();
-        assertThat(Outcome.failureOf(forwarded)).hasMessageContaining("version without witnesses");
-
-        MessageReceiver receiver = requireNonNull(group.receivers.get(first));
-        receiver.peerReadsWitnesses(second, false);
-        assertThat(Outcome.failureOf(change(add))).hasMessageContaining("version without witnesses");
-        receiver.peerReadsWitnesses(second, true);
-        assertThat(change(add)).isCompleted();
     }
 }

@@ -50,10 +50,4 @@ class InstanceReportTest {
                     .isTrue();
         }
     }
-
-    @Test
-    void aReportOfAnEarlierReleaseLacksTheLastThreeFields() {
-        assertThat(InstanceReport.decode(withChecksum(Arrays.copyOf(bytes, bytes.length - 17))))
-                .isEqualTo(report);
-    }
 }

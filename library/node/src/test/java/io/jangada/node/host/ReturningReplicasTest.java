@@ -17,7 +17,6 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.core.model.RoleName;
 import io.jangada.node.Group;
@@ -239,31 +238,13 @@ class ReturningReplicasTest {
         hosts.remove(1, 1);
         hosts.start(1, 1);
         for (int connection = 0; connection < 3; connection++) {
-            hosts.announce(1, Set.of(PeerFeature.values()));
+            hosts.reconnect(1);
             hosts.pass(10);
         }
         hosts.pass(6_000);
 
         assertThat(unanswered).isDone();
         assertThat(write(2)).isCompletedWithValue("a#2");
-    }
-
-    @Test
-    void theReturnWaitsUntilAllMembersAreUpgraded() {
-        start(1, 2, 3);
-        move(2, 4);
-        hosts.announce(3, Set.of(PeerFeature.GROUP_IDENTITY, PeerFeature.WITNESSES));
-        hosts.start(2, 1);
-
-        CompletableFuture<?> done = change(replace(4, 2));
-        hosts.pass(2_000);
-        assertThat(done).isNotDone();
-        assertThat(status(3).currentMembership().infoOf(NodeId.of(2)).incarnation())
-                .isZero();
-
-        hosts.announce(3, Set.of(PeerFeature.values()));
-        hosts.pass(1_000);
-        assertThat(done).isCompleted();
     }
 
     @Test

@@ -72,14 +72,7 @@ class SharedRowsTest {
         assertThat(sentToHost2).containsOnlyKeys(0L, 1L, 2L);
     }
 
-    @Test
-    void anOlderHostGetsAllRows() {
-        replaceHost2(Map.of());
-
-        assertThat(sentToHost2).containsOnlyKeys(0L, 1L, 2L, 3L);
-    }
-
-    /** Continues with the heartbeats of a release before 0.7.0. */
+    /** Replaces host 2 by heartbeats with this table. */
     private void replaceHost2(Map<Long, GroupRow> table) {
         hosts.kill(2);
         for (int i = 0; i < 5; i++) {

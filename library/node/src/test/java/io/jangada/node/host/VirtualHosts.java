@@ -15,13 +15,13 @@ import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.node.Group;
 import io.jangada.node.LocalNode;
 import io.jangada.node.MemoryStorage;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SharedTransport;
+import io.jangada.node.VirtualRig;
 import io.jangada.node.Worker;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,27 +34,8 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /** Hosts in virtual time. As on real threads, a worker runs only after a signal or at its deadline. */
-final class VirtualHosts {
+final class VirtualHosts extends VirtualRig {
     static final List<Integer> ALL = List.of(1, 2, 3);
-    private static final long STEP_MILLIS = 10;
-
-    private record Place(long host, long group) {}
-
-    private record Packet(GroupId group, Message message, long atNanos) {}
-
-    private static final class Task {
-        final Place place;
-        final Worker worker;
-        long deadlineNanos;
-        /** True during a step. A test can let time pass in it, as if it blocked. */
-        boolean running;
-
-        Task(Place place, Worker worker) {
-            this.place = place;
-            this.worker = worker;
-            worker.onWork(() -> deadlineNanos = 0);
-        }
-    }
 
     /** One kind of worker of one node. */
     record WorkerOf(long host, long group, Class<?> type) {}
@@ -85,15 +66,12 @@ final class VirtualHosts {
     private final Map<Long, SharedTransport> hosts = new HashMap<>();
     private final Map<Place, LocalNode<String>> nodes = new LinkedHashMap<>();
     private final Map<Place, MemoryStorage> storages = new HashMap<>();
-    private final Map<Place, MessageReceiver> receivers = new LinkedHashMap<>();
     private final Map<Place, Integer> removals = new HashMap<>();
     private final Map<Long, Long> busyUntilNanos = new HashMap<>();
-    private final List<Task> tasks = new ArrayList<>();
-    private final List<Packet> network = new ArrayList<>();
-    private long nowNanos = Group.MILLISECOND;
 
     VirtualHosts(long seed) {
         random = new Random(seed);
+        nowNanos = MILLISECOND;
     }
 
     /** Starts a group on a host, and the host if it does not run. */
@@ -105,19 +83,18 @@ final class VirtualHosts {
         RaftConfig raft = new RaftConfig(
                 NodeId.of(host), initial, Timing.DEFAULT, Limits.DEFAULT, SnapshotLimits.DEFAULT, options);
         Transport transport = hosts.computeIfAbsent(host, this::startHost).forGroup(new GroupId(group));
-        LocalNode<String> node = LocalNode.assemble(
+        LocalNode<String> node = start(
                 NodeConfig.of(raft).withGroup(new GroupId(group)),
                 new LocalNode.Ports(storage(host, group), transport, () -> nowNanos),
                 new Group.RecordingMachine(),
                 random.nextLong());
         nodes.put(place, node);
-        node.workers().forEach(worker -> tasks.add(new Task(place, worker)));
     }
 
     SharedTransport startHost(long host) {
         SharedTransport shared = SharedTransport.assemble(
-                NodeId.of(host), new Wire(host), Timing.DEFAULT, () -> nowNanos + stepNanos, random.nextLong());
-        shared.workers().forEach(worker -> tasks.add(new Task(new Place(host, 0), worker)));
+                NodeId.of(host), new HostWire(host), Timing.DEFAULT, () -> nowNanos + stepNanos, random.nextLong());
+        drive(new Place(host, 0), shared.workers());
         shared.spreadLeaders(spreads);
         return shared;
     }
@@ -129,7 +106,7 @@ final class VirtualHosts {
     void stop(long host, long group) {
         Place place = new Place(host, group);
         requireNonNull(nodes.remove(place)).close();
-        tasks.removeIf(task -> task.place.equals(place));
+        stopWorkers(place::equals);
         requireNonNull(hosts.get(host)).forGroup(new GroupId(group)).close();
     }
 
@@ -142,12 +119,12 @@ final class VirtualHosts {
 
     /** Delivers a message in the next step, even if such messages are lost. */
     void deliver(long group, Message message) {
-        network.add(new Packet(new GroupId(group), message, nowNanos));
+        deliverAt(nowNanos, new GroupId(group), message);
     }
 
     /** Queues a message that needs this time on each link from a host. Later messages wait for it. */
     void sendLarge(long host, long millis) {
-        busyUntilNanos.put(host, nextSendNanos(host) + millis * Group.MILLISECOND);
+        busyUntilNanos.put(host, nextSendNanos(host) + millis * MILLISECOND);
     }
 
     private long nextSendNanos(long host) {
@@ -162,11 +139,11 @@ final class VirtualHosts {
         });
     }
 
-    /** Reports a new connection from a host whose version has only these features. */
-    void announce(long host, Set<PeerFeature> features) {
+    /** Reports a new connection from a host. */
+    void reconnect(long host) {
         receivers.forEach((place, receiver) -> {
             if (place.host() != host) {
-                receiver.peerConnected(NodeId.of(host), host, features);
+                connect(receiver, NodeId.of(host), host);
             }
         });
     }
@@ -174,13 +151,9 @@ final class VirtualHosts {
     /** Ends a host without a message to the others. */
     void kill(long host) {
         hosts.remove(host);
-        tasks.removeIf(task -> task.place.host() == host);
+        stopWorkers(place -> place.host() == host);
         nodes.keySet().removeIf(place -> place.host() == host);
         receivers.keySet().removeIf(place -> place.host() == host);
-    }
-
-    void reportUnreachable(long host) {
-        receivers.values().forEach(receiver -> receiver.peerUnreachable(NodeId.of(host)));
     }
 
     MemoryStorage storage(long host, long group) {
@@ -205,74 +178,44 @@ final class VirtualHosts {
         return leaders.get(0);
     }
 
-    void pass(long millis) {
+    @Override
+    public void pass(long millis) {
         settle();
-        for (long passed = 0; passed < millis; passed += STEP_MILLIS) {
-            nowNanos += STEP_MILLIS * Group.MILLISECOND;
-            busyUntilNanos.keySet().forEach(this::reportBytesOf);
-            settle();
-        }
+        super.pass(millis);
     }
 
-    private void settle() {
-        for (int round = 0; runOnce(); round++) {
-            if (round == 1_000) {
-                throw new AssertionError("a worker never waits");
-            }
-        }
+    @Override
+    protected void tick() {
+        busyUntilNanos.keySet().forEach(this::reportBytesOf);
+        settle();
     }
 
-    private boolean runOnce() {
-        List<Packet> due = new ArrayList<>();
-        network.removeIf(packet -> packet.atNanos() <= nowNanos && due.add(packet));
-        for (Packet packet : due) {
-            MessageReceiver receiver = receivers.get(
-                    new Place(packet.message().to().value(), packet.group().value()));
-            if (receiver != null) {
-                receiver.receive(packet.message());
-            }
-        }
-        boolean worked = false;
-        for (Task task : tasks) {
-            if (task.deadlineNanos <= nowNanos && !task.running && !isBlocked(task)) {
-                worked = true;
-                workerRuns++;
-                loopTurns += task.worker.roleName().equals("loop") ? 1 : 0;
-                task.deadlineNanos = Long.MAX_VALUE;
-                task.running = true;
-                long next = task.worker.runOnce(nowNanos);
-                task.running = false;
-                stepNanos = 0;
-                task.deadlineNanos = Math.min(task.deadlineNanos, next);
-            }
-        }
-        return worked;
+    @Override
+    protected long step(Place place, Worker worker, long atNanos) {
+        workerRuns++;
+        loopTurns += worker.roleName().equals("loop") ? 1 : 0;
+        long next = worker.runOnce(atNanos);
+        stepNanos = 0;
+        return next;
     }
 
-    private boolean isBlocked(Task task) {
-        return task.place.host() == paused
-                || blocked.contains(new WorkerOf(task.place.host(), task.place.group(), task.worker.getClass()));
+    @Override
+    protected boolean isBlocked(Place place, Worker worker) {
+        return place.host() == paused || blocked.contains(new WorkerOf(place.host(), place.group(), worker.getClass()));
     }
 
-    private final class Wire implements Transport {
-        private final long host;
-
-        Wire(long host) {
-            this.host = host;
+    private final class HostWire extends Wire {
+        HostWire(long host) {
+            super(host);
         }
 
         /** As with TCP, the peers get no report: the connections of the host stay the same. */
         @Override
         public void register(GroupId group, MessageReceiver receiver) {
-            receivers.put(new Place(host, group.value()), receiver);
+            super.register(group, receiver);
             connected.stream()
                     .filter(peer -> peer != host)
-                    .forEach(peer -> receiver.peerConnected(NodeId.of(peer), peer, true));
-        }
-
-        @Override
-        public void unregister(GroupId group) {
-            receivers.remove(new Place(host, group.value()));
+                    .forEach(peer -> connect(receiver, NodeId.of(peer), peer));
         }
 
         @Override
@@ -283,15 +226,9 @@ final class VirtualHosts {
                 groupMessages++;
             }
             if (!lost.test(group, message)) {
-                long delayNanos = (latencyMillis + random.nextInt(maxDelayMillis + 1)) * Group.MILLISECOND;
-                network.add(new Packet(group, message, nextSendNanos(host) + delayNanos));
+                long delayNanos = (latencyMillis + random.nextInt(maxDelayMillis + 1)) * MILLISECOND;
+                deliverAt(nextSendNanos(host) + delayNanos, group, message);
             }
         }
-
-        @Override
-        public void members(GroupId group, Membership current) {}
-
-        @Override
-        public void close() {}
     }
 }

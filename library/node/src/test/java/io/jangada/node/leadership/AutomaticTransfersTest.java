@@ -118,17 +118,6 @@ class AutomaticTransfersTest {
         assertThat(attempts).isEmpty();
     }
 
-    /** A member of an older release does not report that it is unfit. */
-    @ParameterizedTest
-    @EnumSource(names = "UNREADABLE_ENTRY", mode = EnumSource.Mode.EXCLUDE)
-    void theLeadershipStaysIfAllHaveTheProblemButReportOnlyTheirAppliedIndex(TransferReason reason) {
-        reports = all -> new HeartbeatResponse(
-                all.from(), all.to(), all.term(), all.round(), all.lastLogIndex(), all.appliedIndex());
-        cause(reason, 1, 2, 3);
-        work(25);
-        assertThat(attempts).isEmpty();
-    }
-
     @Test
     void aLeaderWithAnUnreadableEntryTriesUnfitVotersInTurn() {
         cause(TransferReason.FULL_DISK, 2, 3);

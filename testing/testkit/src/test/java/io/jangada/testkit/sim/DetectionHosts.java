@@ -24,7 +24,6 @@ import io.jangada.node.Worker;
 import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.thread.Rounds;
 import io.jangada.testkit.disk.SimDisk;
-import io.jangada.testkit.sim.node.OlderRelease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Three production hosts in virtual time, without random faults. A worker runs only after a signal or at its deadline,
- * and the loops of a host share one {@link Rounds}. This class also runs on the libraries of release 0.6.0.
+ * and the loops of a host share one {@link Rounds}. 
  */
 final class DetectionHosts {
     static final long MILLISECOND = 1_000_000;
@@ -57,11 +56,10 @@ final class DetectionHosts {
     private final Clock clock = new VirtualClock(() -> {});
     private BooleanSupplier done = () -> true;
 
-    /** @param olderShare the probability that a host behaves as the {@link OlderRelease} */
-    DetectionHosts(SimRandom chance, double olderShare) {
+    DetectionHosts(SimRandom chance) {
         this.chance = chance;
         for (int id = 1; id <= 3; id++) {
-            hosts.add(new Host(NodeId.of(id), chance.chance(olderShare)));
+            hosts.add(new Host(NodeId.of(id)));
         }
         for (Host host : hosts) {
             // The timers of the hosts must have different phases.
@@ -89,24 +87,9 @@ final class DetectionHosts {
     }
 
     /** A node starts its watchdog together with its threads, which a simulated node lacks. */
-    private void startWatchdog(LocalNode<?> node, Worker loop) {
+    private void startWatchdog(Worker loop) {
         try {
-            Object timers = read(loop, "timers");
-            Field watchdog = fieldOf(timers.getClass(), "watchdog");
-            if (watchdog.get(timers) instanceof CallWatchdog existing) {
-                existing.start(time.now());
-                return;
-            }
-            // Release 0.6.0 also creates it then.
-            Object parts = read(read(node, "lifecycle"), "parts");
-            Object[] arguments = {
-                read(parts, "self"),
-                read(parts, "applier"),
-                read(parts, "callbacks"),
-                read(parts, "appendListeners"),
-                time.now()
-            };
-            watchdog.set(timers, CallWatchdog.class.getConstructors()[0].newInstance(arguments));
+            ((CallWatchdog) read(read(loop, "timers"), "watchdog")).start(time.now());
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("cannot start the watchdog", e);
         }
@@ -148,7 +131,7 @@ final class DetectionHosts {
     /** One host, and its replica of the observed group. */
     final class Host implements HostEnvironment, Transport {
         final NodeId id;
-        private final boolean older;
+
         /** The observed commands that the state machine has applied. */
         long marks;
 
@@ -169,9 +152,8 @@ final class DetectionHosts {
         private @Nullable NodeStatus reported;
         private @Nullable RaftHost running;
 
-        Host(NodeId id, boolean older) {
+        Host(NodeId id) {
             this.id = id;
-            this.older = older;
         }
 
         private void startHost() {
@@ -179,7 +161,7 @@ final class DetectionHosts {
                 running = RaftHost.builder()
                         .self(id, address())
                         .environment(this)
-                        .transport(unused -> older ? new OlderRelease(this) : this)
+                        .transport(unused -> this)
                         .segmentBytes(64 << 10)
                         .spreadLeaders(false)
                         .start();
@@ -314,7 +296,7 @@ final class DetectionHosts {
             for (Worker worker : node.workers()) {
                 if (worker instanceof Rounds own) {
                     Worker loop = own.release();
-                    startWatchdog(node, loop);
+                    startWatchdog(loop);
                     Rounds.Member member = rounds.add(loop, starting, clock, Rounds.Placement.IN_ROUNDS);
                     member.start();
                     members.put(group, member);

@@ -7,9 +7,10 @@ import io.jangada.api.GroupId;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.CommitNotice;
-import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.SpaceLevel;
+import io.jangada.core.notice.Notice;
+import io.jangada.core.replication.Notices;
 import io.jangada.node.SharedTransport;
 import io.jangada.testkit.sim.DetectionHosts.Host;
 import java.time.Duration;
@@ -63,8 +64,6 @@ final class DetectionRun {
     static final long NEVER = 99_999;
 
     private static final long HORIZON_NANOS = 20_000 * MILLISECOND;
-    /** The request id of {@code Notice.Commits}. Release 0.6.0 lacks that class. */
-    private static final long SHARED_COMMITS_ID = -10;
 
     private static final GroupId NEW_GROUP = new GroupId(4);
     private static final byte[] PLAIN = {0};
@@ -86,13 +85,12 @@ final class DetectionRun {
     /** A follower that is not the victim. */
     private final Host bystander;
 
-    /** @param mixed whether a quarter of the seeds have hosts that behave as release 0.6.0 */
-    DetectionRun(long seed, boolean mixed) {
+    DetectionRun(long seed) {
         failure = failureOf(seed);
         role = Victim.values()[(int) (seed / Failure.values().length % 2)];
         load = Load.values()[(int) (seed / Failure.values().length / 2 % 3)];
         chance = new SimRandom(seed);
-        rig = new DetectionHosts(chance.fork("hosts"), chance.chance(0.25) && mixed ? 0.5 : 0);
+        rig = new DetectionHosts(chance.fork("hosts"));
         rig.runUntil(() -> rig.hosts.stream().allMatch(host -> host.status().ready()), HORIZON_NANOS);
         rig.pass(2_000 * MILLISECOND);
         List<Host> others = new ArrayList<>(rig.hosts);
@@ -222,7 +220,7 @@ final class DetectionRun {
 
     private static boolean isCommitNotice(GroupId group, Message message) {
         return group.equals(SharedTransport.HOST_GROUP)
-                ? message instanceof ForwardRequest shared && shared.requestId() == SHARED_COMMITS_ID
+                ? Notices.decode(message) instanceof Notice.Commits
                 : group.equals(OBSERVED) && message instanceof CommitNotice;
     }
 
@@ -286,22 +284,6 @@ final class DetectionRun {
             }
         }
         return awaited.isEmpty();
-    }
-
-    /** Prints the worst times. The arguments are the number of seeds, and optionally a pattern for the failures. */
-    public static void main(String[] args) {
-        Map<String, long[]> worst = new TreeMap<>();
-        for (long seed = 1; seed <= Long.parseLong(args[0]); seed++) {
-            if (args.length > 1 && !failureOf(seed).name().matches(args[1])) {
-                continue;
-            }
-            DetectionRun run = new DetectionRun(seed, false);
-            run.millis.forEach((sign, time) -> {
-                long[] row = worst.computeIfAbsent(run.rowOf(sign), key -> new long[Load.values().length]);
-                row[run.column()] = Math.max(row[run.column()], time);
-            });
-        }
-        worst.forEach((name, row) -> System.out.printf("%-50s| %5d | %5d | %5d%n", name, row[0], row[1], row[2]));
     }
 
     String rowOf(String sign) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A steady group on a host has no timers. It must still detect each failure as quickly as release 0.6.0. */
 class FailureDetectionTest {
-    /** The output of {@link DetectionRun#main} on the libraries of release 0.6.0. */
+    /** The worst times of release 0.6.0, with one column for each load. */
     private static final Path RELEASED = Path.of("src/test/resources/detection-millis-0.6.0.txt");
 
     private static final Map<String, List<Long>> WORST_MILLIS = readWorstMillis();
@@ -39,7 +39,7 @@ class FailureDetectionTest {
 
     @Test
     void theSameSeedGivesTheSameTimes() {
-        assertThat(new DetectionRun(1, true).millis).isNotEmpty().isEqualTo(new DetectionRun(1, true).millis);
+        assertThat(new DetectionRun(1).millis).isNotEmpty().isEqualTo(new DetectionRun(1).millis);
     }
 
     private static void requireQuickDetection(long first, long count) {
@@ -52,7 +52,7 @@ class FailureDetectionTest {
 
     /** Returns the late signs of a seed, beginning with the name of this checker; empty if there are none. */
     static String failureOf(long seed) {
-        DetectionRun run = new DetectionRun(seed, true);
+        DetectionRun run = new DetectionRun(seed);
         String late = run.millis.entrySet().stream()
                 .filter(sign -> sign.getValue() > limitMillis(run, sign.getKey()))
                 .map(sign -> run.rowOf(sign.getKey())
