@@ -1,0 +1,235 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.api.Witness;
+import io.jangada.ports.FreePorts;
+import io.jangada.ports.TestCertificate;
+import io.jangada.storage.PortableSnapshot;
+import io.jangada.transport.PeerTls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Instances with one list of addresses, on real folders and sockets. */
+@Timeout(180)
+class MemberListTest {
+    private final Path folder;
+    private final List<String> addresses = FreePorts.addresses(6);
+    private final Map<Integer, RaftNode<String>> nodes = new TreeMap<>();
+    private final int[] disks = new int[3];
+    private Consumer<Jangada<?>> further = builder -> {};
+    private int firstAddress;
+    private int written;
+
+    MemberListTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void stopAll() {
+        nodes.values().forEach(RaftNode::close);
+        nodes.clear();
+    }
+
+    private MemberList list(int size) {
+        return MemberList.of(addresses.subList(firstAddress, firstAddress + size));
+    }
+
+    private void start(MemberList list, int... instances) throws IOException {
+        for (int instance : instances) {
+            Optional.ofNullable(nodes.remove(instance)).ifPresent(RaftNode::close);
+            Jangada<String> builder = Jangada.builder(new Lines())
+                    .members(list.self(addresses.get(firstAddress + instance)))
+                    .directory(folder.resolve(instance + "-" + disks[instance]))
+                    .requestTimeout(Duration.ofMinutes(1));
+            further.accept(builder);
+            nodes.put(instance, builder.start());
+        }
+    }
+
+    static NodeStatus await(RaftNode<?> node, Predicate<NodeStatus> condition) throws Exception {
+        CompletableFuture<NodeStatus> met = new CompletableFuture<>();
+        node.onStatusChange(status -> {
+            if (condition.test(status)) {
+                met.complete(status);
+            }
+        });
+        return met.get();
+    }
+
+    private RaftNode<String> node(int instance) {
+        return requireNonNull(nodes.get(instance));
+    }
+
+    private String awaitText(int instance, String part) throws Exception {
+        return String.valueOf(await(node(instance), status -> String.valueOf(status.waitingFor())
+                        .contains(part))
+                .waitingFor());
+    }
+
+    private void writeWhenReady() throws Exception {
+        for (RaftNode<String> node : nodes.values()) {
+            await(node, NodeStatus::ready);
+        }
+        StableLeader.await(List.copyOf(nodes.values()));
+        assertThat(node(0).propose(new byte[1]).get()).isEqualTo(Integer.toString(++written));
+    }
+
+    @Test
+    void aGroupFormsOnlyWithAllAddressesAndSurvivesARollingDeploymentWithoutVolumes() throws Exception {
+        TestCertificate authority = TestCertificate.authority("CA");
+        TestCertificate own = authority.issue("node");
+        PeerTls tls = PeerTls.ofFiles(
+                Files.writeString(folder.resolve("crt"), own.certificatePem()),
+                Files.writeString(folder.resolve("key"), own.keyPem()),
+                Files.writeString(folder.resolve("ca"), authority.certificatePem()));
+        further = builder -> builder.tls(tls);
+        start(list(3), 0, 1);
+        awaitText(0, addresses.get(2) + ": Connection refused");
+        further = builder -> {};
+        start(list(3), 2);
+        awaitText(2, "configure TLS");
+
+        further = builder -> builder.tls(tls);
+        start(list(3), 2);
+        writeWhenReady();
+        for (int instance = 0; instance < 3; instance++) {
+            disks[instance]++;
+            start(list(3), instance);
+            writeWhenReady();
+        }
+        assertThat(node(2).status().raft().currentMembership().members()).hasSize(3);
+    }
+
+    @Test
+    @Tag("slow")
+    void aGroupWithIdsTakesAListAndGrowsAndShrinks() throws Exception {
+        nodes.put(
+                0,
+                Jangada.builder(new Lines())
+                        .self(1, addresses.get(0))
+                        .directory(folder.resolve("0-0"))
+                        .start());
+        writeWhenReady();
+        start(list(3), 1, 2);
+        awaitText(1, "to use a list of members");
+        start(list(1), 0);
+        writeWhenReady();
+
+        start(list(1).removing(addresses.subList(1, 3)), 0);
+        await(
+                node(0),
+                status -> status.ready()
+                        && status.raft().currentMembership().members().size() == 1);
+        disks[2]++;
+        start(list(3), 2);
+        awaitText(2, "which remove this address");
+
+        start(list(3), 0, 1);
+        writeWhenReady();
+    }
+
+    @Test
+    @Tag("slow")
+    void aLostQuorumAndNewAddressesNeedASetting() throws Exception {
+        start(list(3), 0, 1, 2);
+        writeWhenReady();
+        stopAll();
+        disks[1]++;
+        disks[2]++;
+        start(list(3), 0, 1, 2);
+        String code = awaitText(1, "recovery code").replaceAll(".*recovery code (\\S+).*", "$1");
+        start(list(3).recovering(code), 1, 0);
+        writeWhenReady();
+
+        stopAll();
+        start(list(3).recovering(code), 0);
+        assertThat(awaitText(0, "a quorum of")).doesNotContain(code + " ");
+
+        firstAddress = 3;
+        start(list(3), 0, 1, 2);
+        awaitText(0, "membersMoved(true)");
+        further = builder -> builder.membersMoved(true);
+        start(list(3), 0, 1, 2);
+        writeWhenReady();
+    }
+
+    @Test
+    void onlyANewGroupReadsTheInitialState() throws Exception {
+        Lines state = new Lines();
+        state.apply(++written, 1, new byte[1]);
+        PortableSnapshot.write(state.snapshot().orElseThrow(), folder.resolve("backup"));
+        LocalNetwork network = new LocalNetwork();
+        further = builder -> builder.network(network);
+        start(list(3), 0);
+        further = further.andThen(builder -> builder.initialState(folder.resolve("backup")));
+        start(list(3), 1, 2);
+        awaitText(1, "another initial state");
+        start(list(3), 0);
+        writeWhenReady();
+        disks[0]++;
+        start(list(3), 0);
+        writeWhenReady();
+
+        PortableSnapshot.write(new Lines().snapshot().orElseThrow(), folder.resolve("backup"));
+        assertThatThrownBy(() -> start(list(3), 0)).hasMessageContaining("has started from another backup");
+    }
+
+    @Test
+    void aStrangerWithOneWrongAddressDoesNotJoin() throws Exception {
+        start(list(2), 0, 1);
+        writeWhenReady();
+        String leader = addresses.get(node(0).status().raft().leads() ? 0 : 1);
+        start(MemberList.of(List.of(leader, addresses.get(2))), 2);
+        awaitText(2, "to list this address");
+        assertThat(node(0).status().raft().currentMembership().members()).hasSize(2);
+    }
+
+    @Test
+    void anInstanceFindsItselfOrSaysWhyItCannot() throws IOException {
+        assertThat(MemberList.of(List.of("192.0.2.1:7000", " LocalHost:7000")).findSelf())
+                .contains("localhost:7000");
+        assertThat(MemberList.of(List.of("192.0.2.1:7000")).findSelf()).isEmpty();
+        assertThatThrownBy(() -> list(2).findSelf()).hasMessageContaining("MemberList.self");
+        assertThatThrownBy(() -> start(list(1), 1)).hasMessageContaining("not in the list");
+        for (String bad : List.of(
+                "a",
+                "a:0",
+                "0.0.0.0:1",
+                "[::]:1",
+                "a:1,b:2",
+                "http://a:1",
+                "n1=a:1",
+                "1@a:1",
+                "a:1:2",
+                "${A}:1",
+                "*:1",
+                "a..b:1",
+                "10.0.0.256:1",
+                "B:1")) {
+            assertThatThrownBy(() -> MemberList.of(List.of("b:1", bad))).hasMessageContaining(bad);
+        }
+        assertThatThrownBy(
+                        () -> Jangada.builder(new Witness<>()).members(list(1)).start())
+                .hasMessageContaining("witness");
+        assertThatThrownBy(() -> list(2).removing(addresses)).hasMessageContaining("Omit them");
+    }
+}

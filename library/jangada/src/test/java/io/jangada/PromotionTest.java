@@ -1,0 +1,127 @@
+package io.jangada;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.api.error.ChangeRefusedException;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A learner gets its vote only when its state machine has the state. */
+@Timeout(120)
+class PromotionTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final NodeId SECOND = NodeId.of(2);
+
+    private final List<String> addresses = FreePorts.addresses(2);
+    private final CompletableFuture<Boolean> called = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> mayContinue = new CompletableFuture<>();
+
+    PromotionTest() throws IOException {}
+
+    private Jangada<String> node(int id, StateMachine<String> machine) {
+        return Jangada.builder(machine)
+                .self(NodeId.of(id), addresses.get(id - 1))
+                .inMemory()
+                .timing(Timing.ofMillis(20, 2_000, 3_000))
+                .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0))
+                .requestTimeout(LONG);
+    }
+
+    private static CompletableFuture<MembershipAt> change(RaftNode<?> node, MembershipStep step) {
+        return node.changeMembership(MembershipChange.of(step), LONG);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aPromotionWaitsForTheStateMachine(boolean fromSnapshot, boolean automatic) throws IOException {
+        MemberInfo info = MemberInfo.at(addresses.get(1));
+        try (RaftNode<String> leader = node(1, new Count()).start();
+                RaftNode<String> learner = node(2, new Blocked()).join().start()) {
+            leader.propose(new byte[1]).join();
+            if (fromSnapshot) {
+                leader.takeSnapshot().join();
+            }
+            CompletableFuture<MembershipAt> added = change(
+                    leader,
+                    automatic
+                            ? new MembershipStep.AddVoter(SECOND, info)
+                            : new MembershipStep.AddLearner(SECOND, info));
+            called.join();
+            // Each refusal takes several heartbeats, in which an automatic promotion would happen.
+            for (int refusals = 0; refusals < 5; ) {
+                Throwable why = catchThrowable(change(leader, new MembershipStep.Promote(SECOND))::join);
+                assertThat(why).hasCauseInstanceOf(ChangeRefusedException.class);
+                assertThat(leader.status().raft().currentMembership().isVoter(SECOND))
+                        .isFalse();
+                refusals += ((ChangeRefusedException) Objects.requireNonNull(why.getCause())).reason()
+                                == ChangeRefusal.LEARNER_BEHIND
+                        ? 1
+                        : 0;
+            }
+            mayContinue.complete(true);
+            added.join();
+            learner.readBarrier().join();
+            while (!leader.status().raft().currentMembership().isVoter(SECOND)) {
+                change(leader, new MembershipStep.Promote(SECOND))
+                        .exceptionally(refused -> null)
+                        .join();
+            }
+        } finally {
+            mayContinue.complete(true);
+        }
+    }
+
+    @Test
+    void aNewMemberGetsStateFromBeforeTheFirstCommandWithTheSnapshot() throws IOException {
+        Count seeded = new Count();
+        seeded.value = 1_000;
+        try (RaftNode<String> leader =
+                        node(1, seeded).snapshotLimits(SnapshotLimits.DEFAULT).start();
+                RaftNode<String> learner = node(2, new Count()).join().start()) {
+            leader.propose(new byte[1]).join();
+            leader.takeSnapshot().join();
+            change(leader, new MembershipStep.AddVoter(SECOND, MemberInfo.at(addresses.get(1))))
+                    .join();
+            learner.readBarrier().join();
+            assertThat(learner.propose(new byte[1]).join()).isEqualTo("1002");
+        }
+    }
+
+    private final class Blocked implements StateMachine<String> {
+        @Override
+        public String apply(long index, long term, byte[] command) {
+            block();
+            return "";
+        }
+
+        @Override
+        public void restore(long index, long term, InputStream state) {
+            block();
+        }
+
+        private void block() {
+            called.complete(true);
+            mayContinue.join();
+        }
+    }
+}

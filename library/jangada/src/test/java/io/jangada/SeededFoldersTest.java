@@ -1,0 +1,114 @@
+package io.jangada;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.core.model.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Opens folders that release 0.4.0 has filled from a backup of {@link Lines} with the line a. Each case has two voters,
+ * as single nodes and as group 7 on hosts.
+ *
+ * <ul>
+ *   <li>{@code used}: the group has added the line b. Node 1 has a snapshot after it.
+ *   <li>{@code waiting}: each node has run alone.
+ *   <li>{@code unstarted}: as {@code initialState} has filled them, before the start of a node.
+ *   <li>{@code prepared}: from {@code NodeFolder.create}, so without an identity.
+ * </ul>
+ */
+@Timeout(120)
+@Tag("slow")
+class SeededFoldersTest {
+    private final LocalNetwork network = new LocalNetwork();
+
+    @ParameterizedTest
+    @CsvSource({
+        "used,true,abc",
+        "used,false,abc",
+        "waiting,true,ac",
+        "waiting,false,ac",
+        "unstarted,true,ac",
+        "unstarted,false,ac",
+        "prepared,false,ac"
+    })
+    void theGroupContinues(String use, boolean withBackup, String expected, @TempDir Path folder) throws IOException {
+        unpack(use, folder);
+        for (String kind : List.of("node", "host")) {
+            Deque<Runnable> opened = new ArrayDeque<>();
+            try {
+                List<Lines> lines = List.of(new Lines(), new Lines());
+                List<RaftNode<String>> nodes = new ArrayList<>();
+                for (int id = 1; id <= 2; id++) {
+                    Path data = folder.resolve(kind + "-" + use + id);
+                    Jangada<String> builder = builder(kind, id, data, lines.get(id - 1), opened)
+                            .peer(3 - id, "n" + (3 - id) + ":1")
+                            .requestTimeout(Duration.ofMinutes(1));
+                    RaftNode<String> node =
+                            (withBackup ? builder.initialState(folder.resolve("backup")) : builder).start();
+                    opened.push(node::close);
+                    nodes.add(node);
+                }
+                nodes.get(0).readBarrier().join();
+                nodes.get(0).propose("c".getBytes(UTF_8)).join();
+                for (int i = 0; i < 2; i++) {
+                    assertThat(String.join(
+                                    "", nodes.get(i).read(lines.get(i)::all).join()))
+                            .as(kind)
+                            .isEqualTo(expected);
+                }
+            } finally {
+                opened.forEach(Runnable::run);
+            }
+        }
+    }
+
+    private Jangada<String> builder(String kind, int id, Path data, Lines lines, Deque<Runnable> opened)
+            throws IOException {
+        if (kind.equals("node")) {
+            return Jangada.builder(lines)
+                    .self(id, "n" + id + ":1")
+                    .network(network)
+                    .directory(data);
+        }
+        RaftHost host = RaftHost.builder()
+                .self(NodeId.of(id), "n" + id + ":1")
+                .network(network)
+                .directory(data)
+                .segmentBytes(32 << 10)
+                .spreadLeaders(false)
+                .start();
+        opened.push(host::close);
+        return host.group(new GroupId(7), lines);
+    }
+
+    private static void unpack(String use, Path folder) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(
+                requireNonNull(SeededFoldersTest.class.getResourceAsStream("/seeded-6c9ab7ff.zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.getName().contains(use) || entry.getName().equals("backup")) {
+                    Path file = folder.resolve(entry.getName());
+                    Files.createDirectories(requireNonNull(file.getParent()));
+                    Files.copy(zip, file);
+                }
+            }
+        }
+    }
+}

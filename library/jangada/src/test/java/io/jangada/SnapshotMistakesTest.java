@@ -1,0 +1,361 @@
+package io.jangada;
+
+import static io.jangada.Nodes.bytes;
+import static io.jangada.Nodes.failure;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.MetricsListener;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateFile;
+import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.NodeId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(180)
+class SnapshotMistakesTest {
+    private final Nodes nodes;
+
+    SnapshotMistakesTest(@TempDir Path folder) {
+        nodes = new Nodes(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    private interface Writer extends StateSnapshot {
+        @Override
+        default void close() {}
+    }
+
+    @Test
+    void aFolderSurvivesARestartAndARestoreAndLeavesNoTemporaryFiles() throws IOException {
+        RaftNode<String> node = nodes.restart(new Text().inFolders());
+        node.propose(bytes("a")).join();
+        Path backup = nodes.export(node);
+        Files.createDirectories(nodes.folder.resolve("n1/jangada-state-" + new UUID(1, 2) + ".tmp/of-a-crash"));
+        node = nodes.restart(new Text().inFolders());
+        assertThat(node.propose(bytes("b")).join()).isEqualTo("ab");
+        try (InputStream in = Files.newInputStream(backup)) {
+            node.restoreSnapshot(in, Duration.ofMinutes(1));
+        }
+        assertThat(node.propose(bytes("c")).join()).isEqualTo("ac");
+        nodes.close();
+        assertThat(nodes.folder.resolve("n1")).isDirectoryNotContaining(Files::isDirectory);
+    }
+
+    @Test
+    void theActionRunsAtOnceInTheDataFolder() throws IOException {
+        Path data = nodes.folder.toRealPath().resolve("n1");
+        Text text = new Text();
+        text.snapshots = () -> {
+            synchronized (text) {
+                return Optional.of(SnapshotFolder.write(folder -> {
+                    assertThat(Thread.holdsLock(text)).isTrue();
+                    assertThat(folder).startsWith(data);
+                }));
+            }
+        };
+        RaftNode<String> node = nodes.restart(text);
+        node.propose(bytes("a")).join();
+
+        assertThat(node.takeSnapshot().join().inFiles()).isTrue();
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void aLinkedFolderIsCopiedAndACircularLinkFails() throws IOException {
+        Path live = Files.writeString(nodes.folder.resolve("live"), "old");
+        try (StateSnapshot state =
+                SnapshotFolder.write(folder -> Files.createSymbolicLink(folder.resolve("link"), nodes.folder))) {
+            assertThat(live).exists();
+            Files.writeString(live, "new");
+            SnapshotFolder.read(state.files(), folder -> assertThat(folder.resolve("link/live"))
+                    .hasContent("old"));
+        }
+        assertThatThrownBy(
+                        () -> SnapshotFolder.write(folder -> Files.createSymbolicLink(folder.resolve("link"), folder)))
+                .hasMessageContaining("circular link");
+    }
+
+    @Test
+    void aBackupCannotNameAPathOutsideItsFolder() {
+        Path outside = nodes.folder.resolve("outside");
+        List<StateFile> files = List.of(StateFile.of("jangada-folder-1", bytes(outside + "/")));
+        assertThatThrownBy(() -> SnapshotFolder.read(files, folder -> {})).hasMessageContaining("outside the folder");
+        assertThat(outside).doesNotExist();
+    }
+
+    @Test
+    void failingAndMissingSnapshotsAreLoggedAndMeasured() throws Exception {
+        Text text = new Text();
+        RaftNode<String> node = nodes.restart(text);
+        AtomicInteger failed = new AtomicInteger();
+        CompletableFuture<Long> grown = new CompletableFuture<>();
+        CompletableFuture<Long> cleared = new CompletableFuture<>();
+        node.addMetricsListener(new MetricsListener() {
+            @Override
+            public void snapshotFailed() {
+                failed.incrementAndGet();
+            }
+
+            @Override
+            public void snapshotOverdue(long entries) {
+                if (entries > 0) {
+                    grown.complete(entries);
+                } else if (grown.isDone()) {
+                    cleared.complete(entries);
+                }
+            }
+        });
+        Map<String, Supplier<Optional<StateSnapshot>>> mistakes = Map.of(
+                "does not support snapshots", Optional::empty,
+                "StateMachine.snapshot threw",
+                        () -> {
+                            throw new AssertionError();
+                        },
+                "SnapshotFolder.write threw",
+                        () -> Optional.of(SnapshotFolder.write(folder -> Files.size(folder.resolve("absent")))),
+                "StateSnapshot.writeTo failed",
+                        () -> Optional.of((Writer) out -> {
+                            throw new IOException();
+                        }));
+        try (LogLines log = new LogLines("io.jangada")) {
+            for (var mistake : new TreeMap<>(mistakes).entrySet()) {
+                text.snapshots = mistake.getValue();
+                node.propose(bytes("a")).join();
+                assertThat(failure(node.takeSnapshot())).hasMessageContaining(mistake.getKey());
+                log.await(mistake.getKey());
+            }
+        }
+        assertThat(failed).hasValue(4);
+        grown.join();
+        text.inFolders();
+        node.takeSnapshot().join();
+        cleared.join();
+        assertThat(text.readOn(node)).isEqualTo("aaaa");
+    }
+
+    @Test
+    @Tag("slow")
+    void aHangingSnapshotIsLoggedAndFreesTheFolderWhenItReturns() throws Exception {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        class Closing extends Text implements AutoCloseable {
+            @Override
+            public void close() {
+                closed.complete(true);
+            }
+        }
+        Text text = new Closing();
+        // The PrintStream hides that the closed node rejects the bytes.
+        text.snapshots = () -> Optional.of((Writer) out -> {
+            begun.complete(true);
+            released.join();
+            new PrintStream(out, true, UTF_8).print("a");
+        });
+        RaftNode<String> node = nodes.start(1, Jangada.builder(text).closeStateMachine(true));
+        node.propose(bytes("a")).join();
+        try (LogLines log = new LogLines("io.jangada")) {
+            node.takeSnapshot();
+            begun.join();
+            Thread.sleep(10_100);
+            node.propose(bytes("b")).join();
+            assertThat(log.await("a snapshot has not finished")).contains("SnapshotMistakesTest");
+        }
+        nodes.close();
+        released.complete(true);
+        closed.join();
+        assertThat(nodes.restart(new Text()).propose(bytes("c")).join()).isEqualTo("abc");
+    }
+
+    @Test
+    void aFileThatChangesBeforeItIsCopiedFailsTheSnapshot() throws IOException {
+        Path live = Files.writeString(nodes.folder.resolve("live"), "old");
+        StateFile changing = new StateFile() {
+            @Override
+            public String name() {
+                return "live";
+            }
+
+            @Override
+            public long sizeBytes() {
+                return 3;
+            }
+
+            @Override
+            public InputStream open() throws IOException {
+                return Files.newInputStream(Files.writeString(live, "later"));
+            }
+
+            @Override
+            public Optional<Path> path() {
+                return Optional.of(live);
+            }
+        };
+        Text text = new Text();
+        text.snapshots = () -> Optional.of(new Writer() {
+            @Override
+            public List<StateFile> files() {
+                return List.of(changing);
+            }
+
+            @Override
+            public void writeTo(OutputStream out) {}
+        });
+        RaftNode<String> node = nodes.restart(text);
+        node.propose(bytes("a")).join();
+        assertThat(failure(node.takeSnapshot())).hasMessageContaining("has changed");
+        assertThat(node.newestSnapshot()).isEmpty();
+    }
+
+    @Test
+    void aStateWithoutItsLogNamesTheRemedy() throws IOException {
+        Text stored = new Text() {
+            @Override
+            public long lastApplied() {
+                return 5;
+            }
+        };
+        assertThatThrownBy(() -> nodes.restart(stored))
+                .hasMessageContaining("move the storage of the state machine away");
+        assertThat(nodes.restart(new Text()).propose(bytes("a")).join()).isEqualTo("a");
+    }
+
+    @Test
+    void theProtocolLearnsOfAStoredSnapshotWhoseCloseFails() throws IOException {
+        Text text = new Text();
+        text.snapshots = () -> Optional.of(new StateSnapshot() {
+            @Override
+            public void writeTo(OutputStream out) {}
+
+            @Override
+            public void close() {
+                throw new IllegalStateException();
+            }
+        });
+        RaftNode<String> node = nodes.restart(text);
+        node.propose(bytes("a")).join();
+        assertThat(failure(node.takeSnapshot())).hasMessageContaining("StateSnapshot.close");
+        node.propose(bytes("b")).join();
+        assertThat(node.status().raft().snapshotIndex())
+                .isEqualTo(node.newestSnapshot().orElseThrow().index());
+    }
+
+    /** Has snapshots of one file, which either each command or {@code files()} writes. */
+    private final class OneFile extends Text {
+        final CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        final CompletableFuture<Boolean> released = new CompletableFuture<>();
+        private final Path file = nodes.folder.resolve("state");
+        private final boolean live;
+
+        OneFile(boolean live) {
+            this.live = live;
+        }
+
+        @Override
+        public void batchApplied(long index) {
+            try {
+                if (live) {
+                    Files.writeString(file, value);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public Optional<StateSnapshot> snapshot() {
+            String image = value;
+            return Optional.of(new Writer() {
+                @Override
+                public List<StateFile> files() throws IOException {
+                    begun.complete(true);
+                    released.join();
+                    return List.of(StateFile.at(live ? file : Files.writeString(file, image)));
+                }
+
+                @Override
+                public void writeTo(OutputStream out) {}
+            });
+        }
+
+        @Override
+        public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
+            value = Files.readString(files.get(0).path().orElseThrow());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,false", "true,true", "false,false", "false,true"})
+    void aSnapshotNeverContainsACommandThatRunsDuringFiles(boolean live, boolean underLoad) throws IOException {
+        OneFile machine = new OneFile(live);
+        RaftNode<String> node = nodes.restart(machine);
+        node.propose(bytes("a")).join();
+        CompletableFuture<?> taken = node.takeSnapshot();
+        machine.begun.join();
+        String expected = node.propose(bytes("b")).join();
+        machine.released.complete(true);
+        while (underLoad && !taken.isDone()) {
+            expected = node.propose(bytes("c")).join();
+        }
+
+        String outcome = taken.handle((meta, why) -> why == null ? "taken" : why.toString())
+                .join();
+        assertThat(outcome).containsPattern(live && underLoad ? "^taken|has changed" : "^taken");
+        OneFile restarted = new OneFile(live);
+        restarted.released.complete(true);
+        assertThat(restarted.readOn(nodes.restart(restarted))).isEqualTo(expected);
+    }
+
+    @Test
+    void theBackupOfAnotherGroupIsRestoredWithAWarning() throws Exception {
+        RaftNode<String> source = nodes.restart(new Text());
+        source.propose(bytes("a")).join();
+        try (RaftHost host = RaftHost.builder()
+                        .self(NodeId.of(1), "h:1")
+                        .network(new LocalNetwork())
+                        .directory(nodes.folder.resolve("host"))
+                        .start();
+                InputStream backup = Files.newInputStream(nodes.export(source));
+                LogLines log = new LogLines("io.jangada")) {
+            RaftNode<String> target = host.group(new GroupId(7), new Text())
+                    .requestTimeout(Duration.ofMinutes(1))
+                    .start();
+            target.readBarrier().join();
+            target.restoreSnapshot(backup, Duration.ofMinutes(1));
+
+            log.await("group 7 restores the backup of another group");
+            assertThat(target.propose(bytes("b")).join()).isEqualTo("ab");
+        }
+    }
+}

@@ -1,0 +1,309 @@
+package io.jangada.contract;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.Jangada;
+import io.jangada.LocalNetwork;
+import io.jangada.MemberList;
+import io.jangada.RaftHost;
+import io.jangada.api.ClusterId;
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.Session;
+import io.jangada.session.SessionLimits;
+import io.jangada.session.SessionOptions;
+import io.jangada.session.SessionReply;
+import io.jangada.session.SessionStateMachine;
+import io.jangada.storage.ForcedMembership;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.NodeFolder;
+import io.jangada.storage.PortableSnapshot;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Conversions, restores and recoveries let neither the index of commands nor the term of jobs go back. */
+@Timeout(120)
+class RisingPositionsTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final NodeId ONE = NodeId.of(1);
+
+    private final Path folder;
+    private final Path backup;
+    private final Path converted;
+    private final LocalNetwork network = new LocalNetwork();
+    private final List<AutoCloseable> running = new ArrayList<>();
+
+    RisingPositionsTest(@TempDir Path folder) {
+        this.folder = folder;
+        this.backup = folder.resolve("backup");
+        this.converted = folder.resolve("converted");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable each : running) {
+            each.close();
+        }
+        running.clear();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sessionsAreAddedAtThePositionOfTheBackup(boolean inFolder) throws Exception {
+        LogPosition last = loseGroup(inFolder);
+        try (InputStream in = Files.newInputStream(backup)) {
+            PortableSnapshot.open(in).writeWith(SessionStateMachine.emptyTable(SessionLimits.DEFAULT), converted);
+        }
+        assertThat(positionOf(converted)).isEqualTo(positionOf(backup));
+        RaftNode<SessionReply<String>> node = start(
+                "new",
+                new SessionStateMachine<>(new NumberedOrders(inFolder), ResultCodec.TEXT),
+                builder -> builder.self(1, "n1:1").initialState(converted));
+        try (Session<String> session =
+                Session.open(node, SessionOptions.DEFAULT).join()) {
+            assertThat(numbers(session.submit(new byte[1]).join()))
+                    .hasSize(6)
+                    .isSorted()
+                    .doesNotHaveDuplicates();
+        }
+        assertThat(tokenOf(node)).isGreaterThan(last.term());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ids", "list", "folder", "host"})
+    void aNewGroupFollowsItsBackupAndTheTermsOfTheLostGroup(String kind) throws Exception {
+        LogPosition last = loseGroup(false);
+        RaftNode<String> node = startFrom(backup, kind, false);
+        assertThat(order(node)).hasSize(6).isSorted().doesNotHaveDuplicates();
+        assertThat(tokenOf(node)).isGreaterThan(last.term());
+    }
+
+    @Test
+    void onlyTheFirstElectionOfANewGroupSkipsTerms() throws Exception {
+        loseGroup(false);
+        RaftNode<String> node = startFrom(backup, "ids", false);
+        long first = tokenOf(node);
+        node.takeSnapshot().join();
+        stop();
+        assertThat(tokenOf(startFrom(backup, "ids", false))).isBetween(first + 1, first + 100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRaisedBackupRepeatsNoIndexOfTheLostGroup(boolean inFolder) throws Exception {
+        loseGroup(inFolder);
+        LogPosition raised = new LogPosition(5_000_000_000L, 6_000_000_000L);
+        raise(raised);
+        RaftNode<String> node = startFrom(converted, "ids", inFolder);
+        assertThat(order(node)).hasSize(6).isSorted().anyMatch(number -> number > raised.index());
+        assertThat(tokenOf(node)).isGreaterThan(raised.term());
+    }
+
+    @Test
+    void aCopyNeverHasALowerPosition() throws Exception {
+        PortableSnapshot.write(StateSnapshot.of(new byte[3]), new LogPosition(70, 7), backup);
+        assertThatThrownBy(() -> raise(new LogPosition(Long.MAX_VALUE, 1)))
+                .isInstanceOf(IllegalArgumentException.class);
+        raise(new LogPosition(0, 9));
+        assertThat(positionOf(converted)).isEqualTo(new LogPosition(70, 9));
+    }
+
+    @Test
+    void aWrittenStateStartsAfterItsPosition() throws Exception {
+        PortableSnapshot.write(StateSnapshot.of("68 70".getBytes(UTF_8)), new LogPosition(70, 7), backup);
+        assertThat(order(startFrom(backup, "host", false)))
+                .hasSize(3)
+                .isSorted()
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aRollbackContinuesTheIndexesAndTheTerm() throws Exception {
+        LogPosition last = loseGroup(false);
+        RaftNode<String> node = startAlone("old", false);
+        assertThat(tokenOf(node)).isGreaterThan(last.term());
+        restore(node, backup);
+        assertThat(order(node)).hasSize(6).anyMatch(number -> number > last.index());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {70, 20_000})
+    void aRunningGroupContinuesAfterABackupFromALongerLog(long index) throws Exception {
+        RaftNode<String> node = startAlone("new", false);
+        order(node);
+        PortableSnapshot.write(StateSnapshot.of(("68 " + index).getBytes(UTF_8)), new LogPosition(index, 1), backup);
+        restore(node, backup);
+        assertThat(order(node)).hasSize(3).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aBackupFromAMuchLongerLogCausesAWarning() throws Exception {
+        RaftNode<String> node = startAlone("new", false);
+        order(node);
+        PortableSnapshot.write(StateSnapshot.of(new byte[0]), new LogPosition(987_654_321, 1), backup);
+        try (NodeLog log = new NodeLog("io.jangada")) {
+            restore(node, backup);
+            assertThat(log.with("987654321")).singleElement().asString().contains("initialState");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"append", "keepOnly", "keepOnly twice"})
+    void aSurvivorThatMissedElectionsRepeatsNoTerm(String recovery) throws Exception {
+        List<RaftNode<String>> nodes = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            int self = id;
+            nodes.add(start("n" + id, new NumberedOrders(false), builder -> builder.self(self, "n" + self + ":1")
+                    .peer(self % 3 + 1, "n" + (self % 3 + 1) + ":1")
+                    .peer((self + 1) % 3 + 1, "n" + ((self + 1) % 3 + 1) + ":1")));
+        }
+        order(nodes.get(0));
+        nodes.get(0).close();
+        long lost = 0;
+        for (int round = 0; round < 4; round++) {
+            RaftNode<String> next = nodes.get(1 + round % 2);
+            order(next);
+            if (!next.status().raft().leads()) {
+                nodes.get(2 - round % 2)
+                        .transferLeadership(next.status().raft().self(), MINUTE)
+                        .handle((done, failure) -> "either outcome raises the term")
+                        .join();
+            }
+            lost = Math.max(lost, next.status().raft().term());
+        }
+        stop();
+        NodeFolder survivor = NodeFolder.at(folder.resolve("n1"));
+        ForcedMembership.Survivor log = survivor.describe();
+        if (recovery.equals("append")) {
+            Membership alone =
+                    ForcedMembership.only(requireNonNull(log.membership()).membership(), List.of(ONE));
+            ForcedMembership.append(folder.resolve("n1"), alone, log.nextTerm());
+        } else {
+            survivor.keepOnly(List.of(ONE));
+        }
+        if (recovery.endsWith("twice")) {
+            survivor.keepOnly(List.of(ONE));
+        }
+        long first = tokenOf(startAlone("n1", false));
+        assertThat(first).isGreaterThan(lost);
+        stop();
+        assertThat(tokenOf(startAlone("n1", false))).isBetween(first + 1, first + 100);
+    }
+
+    /** Saves a backup with five orders. Returns the position after further orders and elections. */
+    private LogPosition loseGroup(boolean inFolder) throws Exception {
+        LogPosition last = new LogPosition(0, 0);
+        for (int run = 0; run < 4; run++) {
+            RaftNode<String> node = startAlone("old", inFolder);
+            for (int left = 2 + run % 2; left > 0; left--) {
+                order(node);
+            }
+            if (run == 1) {
+                try (InputStream in = node.exportSnapshot(node.takeSnapshot().join())) {
+                    Files.copy(in, backup);
+                }
+            }
+            last = new LogPosition(node.status().raft().lastIndex(), tokenOf(node));
+            stop();
+        }
+        return last;
+    }
+
+    private RaftNode<String> startFrom(Path file, String kind, boolean inFolder) throws IOException {
+        NumberedOrders orders = new NumberedOrders(inFolder);
+        if (kind.equals("folder")) {
+            try (InputStream in = Files.newInputStream(file)) {
+                NodeFolder.at(folder.resolve("new"))
+                        .create(new LogIdentity(new ClusterId(1), ONE), Membership.ofVoters(ONE), in);
+            }
+            return startAlone("new", inFolder);
+        } else if (kind.equals("host")) {
+            RaftHost host = RaftHost.builder()
+                    .self(ONE, "n1:1")
+                    .network(network)
+                    .directory(folder.resolve("new"))
+                    .start();
+            running.add(host);
+            return host.group(new GroupId(7), orders)
+                    .requestTimeout(MINUTE)
+                    .initialState(file)
+                    .start();
+        }
+        MemberList list = MemberList.of(List.of("n1:1")).self("n1:1");
+        return start("new", orders, builder -> (kind.equals("list") ? builder.members(list) : builder.self(1, "n1:1"))
+                .initialState(file));
+    }
+
+    private RaftNode<String> startAlone(String name, boolean inFolder) throws IOException {
+        return start(name, new NumberedOrders(inFolder), builder -> builder.self(1, "n1:1"));
+    }
+
+    private <R> RaftNode<R> start(String name, StateMachine<R> machine, UnaryOperator<Jangada<R>> members)
+            throws IOException {
+        RaftNode<R> node = members.apply(Jangada.builder(machine))
+                .network(network)
+                .directory(folder.resolve(name))
+                .requestTimeout(MINUTE)
+                .start();
+        running.add(node);
+        return node;
+    }
+
+    private void raise(LogPosition position) throws IOException {
+        try (InputStream in = Files.newInputStream(backup)) {
+            PortableSnapshot.open(in).writeAfter(position, converted);
+        }
+    }
+
+    private static void restore(RaftNode<?> leader, Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            leader.restoreSnapshot(in, MINUTE);
+        }
+    }
+
+    private static LogPosition positionOf(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            var meta = PortableSnapshot.open(in).meta();
+            return new LogPosition(meta.index(), meta.term());
+        }
+    }
+
+    private static long tokenOf(RaftNode<?> onlyVoter) {
+        CompletableFuture<Long> token = new CompletableFuture<>();
+        var job = onlyVoter.whileLeading(leadership -> token.complete(leadership.term()));
+        try (job) {
+            return token.join();
+        }
+    }
+
+    private static List<Long> order(RaftNode<String> node) {
+        return numbers(node.propose(new byte[1]).join());
+    }
+
+    private static List<Long> numbers(String text) {
+        return Arrays.stream(text.split(" ")).map(Long::valueOf).toList();
+    }
+}

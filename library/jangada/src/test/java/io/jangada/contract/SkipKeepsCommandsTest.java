@@ -1,0 +1,207 @@
+package io.jangada.contract;
+
+import static io.jangada.contract.ReadyGroup.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.StateMachine;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class SkipKeepsCommandsTest {
+    private static final List<Integer> ALL = List.of(1, 2, 3);
+    private static final String REFUSAL = "cannot skip the command";
+
+    private final ReadyGroup group;
+    private final AtomicReferenceArray<String> states = new AtomicReferenceArray<>(5);
+
+    SkipKeepsCommandsTest(@TempDir Path folder) {
+        group = new ReadyGroup(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    /** Starts a member that concatenates its commands, and runs the action before the command "!". */
+    private void restart(int member, Runnable atCommand, String setting) throws IOException {
+        group.stop(member);
+        states.set(member, "");
+        StateMachine<String> machine = (index, term, bytes) -> {
+            String command = new String(bytes, UTF_8);
+            if (command.equals("!")) {
+                atCommand.run();
+            }
+            return states.accumulateAndGet(member, command, String::concat);
+        };
+        group.restart(member, machine, setting);
+    }
+
+    private void restart(List<Integer> members, boolean fails, String setting) throws IOException {
+        members.forEach(group::stop);
+        for (int member : members) {
+            restart(member, () -> assertThat(fails).isFalse(), setting);
+        }
+    }
+
+    private String errorOf(int member) throws InterruptedException {
+        await(() -> group.node(member).status().failure() != null);
+        return group.node(member)
+                .readBarrier()
+                .handle((done, failure) -> String.valueOf(failure))
+                .join();
+    }
+
+    private static String settingIn(String error) {
+        return error.replaceFirst("(?s).*-Djangada.skipEntries=([\\w,-]+).*", "$1");
+    }
+
+    private void sendBadCommand() {
+        group.node(1).readBarrier().join();
+        group.node(1).propose("!".getBytes(UTF_8));
+    }
+
+    /** Lets members 1 and 2 acknowledge the command, and member 3 fail at it. Returns its error. */
+    private String failOnlyTheThird() throws Exception {
+        restart(List.of(1, 2), false, "");
+        assertThat(group.send(1, "!")).isEqualTo("!");
+        restart(List.of(3), true, "");
+        return errorOf(3);
+    }
+
+    private void requireCommandStays(int waiting) throws Exception {
+        await(() -> !group.linesOf(waiting, REFUSAL).isEmpty()
+                || group.node(waiting).status().ready());
+        assertThat(group.node(waiting).status().ready()).isFalse();
+        restart(ALL, false, "");
+        assertThat(group.send(waiting, "a")).isEqualTo("!a");
+    }
+
+    @Test
+    void aRestartOfAllMembersWithTheCodeOfOneKeepsTheCommand() throws Exception {
+        restart(ALL, false, settingIn(failOnlyTheThird()));
+        requireCommandStays(3);
+    }
+
+    @Test
+    void theFirstAdviceIsARestartOfTheFailedNode() throws Exception {
+        assertThat(failOnlyTheThird()).containsSubsequence("First restart only this node", "skipEntries=");
+        restart(List.of(3), false, "");
+        assertThat(group.send(3, "a")).isEqualTo("!a");
+    }
+
+    @Test
+    void aFailedMajorityCannotSkipWhatAStoppedMemberHasAcknowledged() throws Exception {
+        String setting = settingIn(failOnlyTheThird());
+        restart(List.of(2), true, "");
+        restart(List.of(3), true, "");
+        errorOf(2);
+        group.stopAll();
+        restart(List.of(2, 3), false, setting);
+        requireCommandStays(2);
+    }
+
+    @Test
+    void aFailureCountsOnlyUntilTheMemberAppliesTheCommand() throws Exception {
+        String setting = settingIn(failOnlyTheThird());
+        restart(List.of(3), false, "");
+        assertThat(group.send(3, "a")).isEqualTo("!a");
+        for (int member : List.of(1, 2)) {
+            restart(List.of(member), true, "");
+            errorOf(member);
+        }
+        restart(ALL, false, setting);
+        assertThat(group.send(3, "b")).isEqualTo("!ab");
+    }
+
+    @Test
+    void oneRestartSkipsACommandThatStopsAllMembers() throws Exception {
+        restart(ALL, true, "");
+        for (int member : ALL) {
+            await(() -> group.node(member).status().ready());
+        }
+        sendBadCommand();
+        for (int member : ALL) {
+            errorOf(member);
+        }
+        String setting = settingIn(errorOf(2));
+        for (String expected : List.of("a", "aa")) {
+            restart(ALL, true, setting);
+            assertThat(group.send(3, "a")).isEqualTo(expected);
+        }
+    }
+
+    /** Lets members 1 and 2 fail while member 3 is down, and restarts them with the setting, which it returns. */
+    private String failWithoutTheThird() throws Exception {
+        restart(List.of(1, 2), true, "");
+        sendBadCommand();
+        errorOf(2);
+        String setting = settingIn(errorOf(1));
+        restart(List.of(1, 2), true, setting);
+        return setting;
+    }
+
+    @Test
+    void aMemberThatHasMissedTheCommandTriesItFirst() throws Exception {
+        String setting = failWithoutTheThird();
+        restart(List.of(3), true, setting);
+        restart(List.of(3), true, settingIn(errorOf(3)));
+        assertThat(group.send(3, "a")).isEqualTo("a");
+    }
+
+    @Test
+    void theGroupSkipsAfterTheRemovalOfALostMember() throws Exception {
+        failWithoutTheThird();
+        assertThat(group.awaitLine(1, REFUSAL)).contains("[" + group.id(3) + "]", "remove");
+        group.node(1)
+                .changeMembership(MembershipChange.of(new MembershipStep.Remove(group.id(3))), Duration.ofMinutes(1));
+        await(() -> group.node(1).status().ready());
+        assertThat(group.send(2, "a")).isEqualTo("a");
+    }
+
+    @Test
+    void theReplacementOfALostMemberTakesItsPlaceInASkip() throws Exception {
+        String setting = failWithoutTheThird();
+        restart(List.of(4), true, setting);
+        MembershipStep replacement = new MembershipStep.Replace(group.id(4), MemberInfo.at("n4:1"), group.id(3));
+        group.node(1).changeMembership(MembershipChange.of(replacement), Duration.ofMinutes(1));
+        restart(List.of(4), true, settingIn(errorOf(4)));
+        assertThat(group.send(4, "a")).isEqualTo("a");
+    }
+
+    @Test
+    void theErrorWarnsOfACommandThatAnEarlierRunMayHaveAcknowledged() throws Exception {
+        restart(ALL, false, "");
+        for (int member : ALL) {
+            group.send(member, "!");
+        }
+        restart(List.of(1), true, "");
+        assertThat(errorOf(1)).contains("acknowledged");
+    }
+
+    @Test
+    void aCommandThatBlocksIsRecordedAsFailedUntilItReturns() throws Exception {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        restart(List.of(1, 2), false, "");
+        restart(3, released::join, "");
+        group.send(1, "!");
+        group.awaitLine(3, "skipEntries=");
+        await(() -> group.hasFile(3, "FAILED-"));
+        released.complete(true);
+        assertThat(group.send(3, "a")).isEqualTo("!a");
+        assertThat(group.hasFile(3, "FAILED-")).isFalse();
+    }
+}

@@ -1,5 +1,0 @@
-/** Tests groups that start from a backup. */
-@NullMarked
-package io.jangada.seeded;
-
-import org.jspecify.annotations.NullMarked;
