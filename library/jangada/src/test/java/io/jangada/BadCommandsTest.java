@@ -1,7 +1,7 @@
 package io.jangada;
 
-import static io.jangada.Nodes.bytes;
-import static io.jangada.Nodes.failure;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,33 +12,22 @@ import io.jangada.api.ReadLevel;
 import io.jangada.api.Timers;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.ReadTimeoutException;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.StableLeader;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(180)
 class BadCommandsTest {
-    private final Nodes nodes;
-
-    BadCommandsTest(@TempDir Path folder) {
-        nodes = new Nodes(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.close();
-    }
+    @RegisterExtension
+    final Nodes nodes = new Nodes();
 
     /** Fails at the end of the batch, as a deferred constraint of a database does. */
     private static final class Fragile extends Text {
@@ -53,7 +42,7 @@ class BadCommandsTest {
     }
 
     @Test
-    void eachRouteValidatesBeforeTheLog() throws IOException {
+    void eachRouteValidatesBeforeTheLog() throws Exception {
         RaftNode<String> node = nodes.restart(new Text());
         CompletableFuture<Leadership<String>> leadership = new CompletableFuture<>();
         node.whileLeading(leadership::complete);
@@ -84,7 +73,7 @@ class BadCommandsTest {
     }
 
     @Test
-    void theErrorsLeadToASettingThatASnapshotMakesUnnecessary() throws IOException {
+    void theErrorsLeadToASettingThatASnapshotMakesUnnecessary() throws Exception {
         nodes.restart(new Text())
                 .proposeAll(List.of(bytes("a"), bytes("!"), bytes("b")))
                 .forEach(CompletableFuture::join);
@@ -98,7 +87,7 @@ class BadCommandsTest {
     }
 
     @Test
-    void theEntryOfATimerCanBeSkipped() throws IOException {
+    void theEntryOfATimerCanBeSkipped() throws Exception {
         AtomicLong badIndex = new AtomicLong();
         CompletableFuture<Boolean> fails = new CompletableFuture<>();
         CompletableFuture<Long> ranAt = new CompletableFuture<>();
@@ -120,15 +109,14 @@ class BadCommandsTest {
         fails.join();
         assertThat(failure(stopped.readBarrier())).hasMessageContaining("StateMachine.timeReached");
         String setting = settingOf(stopped);
-        nodes.close();
+        nodes.stopAll();
         nodes.start(1, Jangada.builder(machines.get()).skipEntries(setting));
         assertThat(ranAt.join()).isGreaterThan(badIndex.get());
     }
 
     private RaftNode<String> member(int id, Text text, String setting) throws IOException {
         Jangada<String> builder = Jangada.builder(text).skipEntries(setting);
-        IntStream.rangeClosed(1, 3).filter(peer -> peer != id).forEach(peer -> builder.peer(peer, "n" + peer + ":1"));
-        return nodes.start(id, builder);
+        return nodes.start(id, nodes.withPeers(builder, id, 3));
     }
 
     @Test
@@ -173,19 +161,10 @@ class BadCommandsTest {
         return members;
     }
 
-    private RaftHost host(int id, LocalNetwork network) throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(id), "n" + id + ":1")
-                .network(network)
-                .directory(nodes.folder.resolve("h" + id))
-                .start();
-    }
-
     @Test
     void aGroupOnHostsSkipsItsCommand() throws Exception {
-        LocalNetwork network = new LocalNetwork();
-        try (RaftHost one = host(1, network);
-                RaftHost two = host(2, network);
+        try (RaftHost one = nodes.host(1).start();
+                RaftHost two = nodes.host(2).start();
                 LogLines log = new LogLines("io.jangada")) {
             List<RaftNode<String>> members = onHosts(List.of(one, two), 7, "");
             members.forEach(each -> each.readBarrier().join());
@@ -200,7 +179,7 @@ class BadCommandsTest {
     }
 
     @Test
-    void aStateThatIsStoredBetweenTwoBadCommandsSkipsBoth() throws IOException {
+    void aStateThatIsStoredBetweenTwoBadCommandsSkipsBoth() throws Exception {
         nodes.restart(new Text())
                 .proposeAll(List.of(bytes("!"), bytes("a"), bytes("!"), bytes("b")))
                 .forEach(CompletableFuture::join);
@@ -222,13 +201,13 @@ class BadCommandsTest {
         RaftNode<String> node = nodes.restart(durable);
         for (int skips = 0; skips < 2; skips++) {
             String setting = settingOf(node);
-            nodes.close();
+            nodes.stopAll();
             node = nodes.start(1, Jangada.builder(durable).skipEntries(setting));
         }
 
         assertThat(durable.readOn(node)).isEqualTo("ab");
         assertThat(nodes.restart(durable).propose(bytes("c")).join()).isEqualTo("abc");
         assertThat(nodes.restart(durable).propose(bytes("d")).join()).isEqualTo("abcd");
-        assertThat(nodes.folder.resolve("n1")).isDirectoryNotContaining("glob:**SKIPPED*");
+        assertThat(nodes.path("n1")).isDirectoryNotContaining("glob:**SKIPPED*");
     }
 }

@@ -1,13 +1,13 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
-import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionOptions;
@@ -38,10 +38,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Calls every public method and constructor of the library with null, extreme and unrelated arguments, on one node of
@@ -70,9 +69,11 @@ class CallerMistakesTest {
     /** A future and the name of the call that returned it. */
     private record Pending(CompletableFuture<?> future, String call) {}
 
-    private final Path folder;
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
+
     /** The address of a member that does not answer. */
-    private final ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket silent = rig.own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
 
     private final SampleArguments samples = new SampleArguments(SEED, "127.0.0.1:" + silent.getLocalPort());
     private final List<Recording> machines = new ArrayList<>();
@@ -80,31 +81,14 @@ class CallerMistakesTest {
     private final List<Pending> futures = new ArrayList<>();
     private final List<String> unclear = new ArrayList<>();
 
-    CallerMistakesTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-    }
-
     private void startThree() throws IOException {
-        List<String> addresses = FreePorts.addresses(3);
-        for (int self = 1; self <= 3; self++) {
-            Recording machine = new Recording();
-            machines.add(machine);
-            Jangada<SessionReply<String>> builder = Jangada.builder(machine)
-                    .directory(folder.resolve("node" + self))
-                    .requestTimeout(Duration.ofSeconds(2));
-            for (int id = 1; id <= 3; id++) {
-                String address = addresses.get(id - 1);
-                builder = id == self ? builder.self(NodeId.of(id), address) : builder.peer(NodeId.of(id), address);
-            }
-            nodes.add(builder.start());
+        for (int id = 1; id <= 3; id++) {
+            machines.add(new Recording());
+            nodes.add(rig.start(rig.member(id, 3, machines.get(id - 1)).requestTimeout(Duration.ofSeconds(2))));
         }
     }
 
-    @AfterEach
-    void stop() throws IOException {
-        nodes.forEach(RaftNode::close);
-        silent.close();
-    }
+    CallerMistakesTest() throws IOException {}
 
     /** Returns the public classes of the modules, without the packages {@code spi} and {@code error}. */
     private static List<Class<?>> publicClasses() throws Exception {
@@ -186,10 +170,6 @@ class CallerMistakesTest {
             }
         }
         return all.size();
-    }
-
-    private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(30, TimeUnit.SECONDS);
     }
 
     @Test

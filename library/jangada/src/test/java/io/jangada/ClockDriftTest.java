@@ -8,12 +8,12 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
-import io.jangada.contract.OpenedParts;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
 import io.jangada.node.SharedTransport;
 import io.jangada.node.Worker;
+import io.jangada.rig.RealRig;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.MemoryDisk;
 import java.io.IOException;
@@ -61,15 +61,13 @@ final class ClockDriftTest {
     private int leasePercent(UnaryOperator<HostBuilder> onHost, UnaryOperator<Jangada<?>> onGroup) throws IOException {
         LocalNetwork network = new LocalNetwork();
         List<SteppedHost> hosts = List.of(new SteppedHost(1), new SteppedHost(2));
-        try (OpenedParts opened = new OpenedParts()) {
+        try (RealRig rig = RealRig.local()) {
             List<RaftNode<?>> nodes = new ArrayList<>();
             for (SteppedHost stepped : hosts) {
-                RaftHost host = onHost.apply(RaftHost.builder())
+                RaftHost host = rig.start(onHost.apply(RaftHost.builder())
                         .self(NodeId.of(stepped.id), "127.0.0.1:" + stepped.id)
                         .network(network)
-                        .environment(stepped)
-                        .start();
-                opened.add(host::close);
+                        .environment(stepped));
                 nodes.add(onGroup.apply(host.group(GroupId.FIRST, new Lines()))
                         .peer(NodeId.of(3 - stepped.id), "127.0.0.1:" + (3 - stepped.id))
                         .leaseReads(true)

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,25 +9,20 @@ import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
-import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 class CounterClusterTest {
-
     private static final class Counter implements StateMachine<Long> {
         private long value;
 
@@ -37,15 +33,11 @@ class CounterClusterTest {
         }
     }
 
-    private final Path folder;
-    private final List<String> addresses;
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
+
     private final List<Counter> counters = new ArrayList<>();
     private final List<RaftNode<Long>> nodes = new ArrayList<>();
-
-    CounterClusterTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-        this.addresses = FreePorts.addresses(3);
-    }
 
     @BeforeEach
     void start() throws IOException {
@@ -56,31 +48,12 @@ class CounterClusterTest {
         StableLeader.await(nodes);
     }
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(RaftNode::close);
-    }
-
     private RaftNode<Long> startNode(int i, ClusterId cluster) throws IOException {
-        Jangada<Long> builder =
-                Jangada.builder(counters.get(i)).cluster(cluster).directory(folder.resolve("node" + i));
-        for (int peer = 0; peer < 3; peer++) {
-            NodeId id = NodeId.of(peer + 1);
-            if (peer == i) {
-                builder.self(id, addresses.get(peer));
-            } else {
-                builder.peer(id, addresses.get(peer));
-            }
-        }
-        return builder.requestTimeout(Duration.ofMinutes(1)).start();
+        return rig.start(rig.member(i + 1, 3, counters.get(i)).cluster(cluster));
     }
 
     private static byte[] add(long amount) {
         return ByteBuffer.allocate(8).putLong(amount).array();
-    }
-
-    private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(60, TimeUnit.SECONDS);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.NodeStatus.Health;
@@ -9,6 +10,7 @@ import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -17,17 +19,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,42 +39,28 @@ class DamagedEntryTest {
     private final List<Count> machines = List.of(new Count(), new Count(), new Count());
     private final List<RaftNode<String>> nodes = new ArrayList<>();
 
-    private final Path folder;
-
-    DamagedEntryTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     @AfterEach
     void stop() {
         gate.complete(true);
-        nodes.forEach(RaftNode::close);
     }
 
     private void start() throws IOException {
-        LocalNetwork network = new LocalNetwork();
         Map<NodeId, MemberInfo> members = new TreeMap<>();
         for (int id = 1; id <= 3; id++) {
-            members.put(NodeId.of(id), new MemberInfo("n" + id + ":1", id == 1 ? 0 : MemberInfo.NEVER_LEADS, 0));
+            members.put(NodeId.of(id), new MemberInfo(rig.address(id), id == 1 ? 0 : MemberInfo.NEVER_LEADS, 0));
         }
         for (int id = 1; id <= 3; id++) {
-            nodes.add(Jangada.builder(machines.get(id - 1))
-                    .self(NodeId.of(id), "n" + id + ":1")
+            nodes.add(rig.start(rig.node(id, machines.get(id - 1))
                     .membership(Membership.ofVoters(members))
-                    .network(network)
-                    .directory(folder.resolve("n" + id))
+
                     .limits(Limits.DEFAULT.withMaxTailBytes(1))
                     .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0))
-                    .requestTimeout(Duration.ofMinutes(1))
-                    .start());
+                    ));
         }
         nodes.forEach(node -> node.readBarrier().join());
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(10);
-        }
     }
 
     /** Overwrites the first byte of this text in each file that contains it, and returns the number of these files. */
@@ -103,11 +89,11 @@ class DamagedEntryTest {
             nodes.get(1)
                     .propose(("command " + i + " ".repeat(1_000)).getBytes(StandardCharsets.US_ASCII))
                     .join();
-            await(() -> gate.getNumberOfDependents() > 0);
+            until(() -> gate.getNumberOfDependents() > 0);
         }
         long last = nodes.get(1).readBarrier().join();
-        await(() -> damaged.status().raft().persistedIndex() >= last);
-        assertThat(damage(folder.resolve("n" + (victim + 1)), "command 20 ")).isOne();
+        until(() -> damaged.status().raft().persistedIndex() >= last);
+        assertThat(damage(rig.path("n" + (victim + 1)), "command 20 ")).isOne();
         for (RaftNode<String> other : nodes) {
             if (othersCompact && other != damaged) {
                 other.readBarrier().join();
@@ -117,9 +103,9 @@ class DamagedEntryTest {
 
         gate.complete(true);
 
-        await(() -> damaged.status().appliedIndex() >= last || damaged.status().health() == Health.FAILED);
+        until(() -> damaged.status().appliedIndex() >= last || damaged.status().health() == Health.FAILED);
         assertThat(damaged.<Long>read(() -> machines.get(victim).value).join()).isEqualTo(COMMANDS);
-        await(() ->
+        until(() ->
                 damaged.status().raft().firstIndex() > 20 && damaged.status().waitingFor() == null);
     }
 }

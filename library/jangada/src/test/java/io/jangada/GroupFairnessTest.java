@@ -1,5 +1,7 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,13 +11,11 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.core.config.Limits;
-import io.jangada.core.model.MemberInfo;
-import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,50 +27,38 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Slow and greedy groups do not stop the other groups of their host. */
 @Timeout(120)
 @Tag("slow")
 class GroupFairnessTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
     private static final int COMMAND_BYTES = 64 << 10;
     private static final long MEMORY_BYTES = 2 << 20;
     private static final byte[] COMMAND = new byte[COMMAND_BYTES];
     private static final GroupId MODEST = new GroupId(1_000);
 
-    private final LocalNetwork network = new LocalNetwork();
-    private final List<RaftHost> hosts = new ArrayList<>();
+    @RegisterExtension
+    final RealRig rig = RealRig.local().inMemory();
+
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
     @AfterEach
     void stop() {
         released.complete(true);
-        hosts.forEach(RaftHost::close);
-    }
-
-    private static String address(int id) {
-        return "localhost:" + (10_000 + id);
     }
 
     private HostBuilder builder(int id) {
-        return RaftHost.builder()
-                .self(NodeId.of(id), address(id))
-                .inMemory()
-                .network(network)
+        return rig.host(id)
                 .limits(Limits.DEFAULT.withMaxCommandBytes(COMMAND_BYTES).withMaxAppendBytes(COMMAND_BYTES));
     }
 
     private RaftHost start(int id) throws IOException {
-        hosts.add(builder(id).memoryLimit(MEMORY_BYTES).start());
-        return hosts.get(hosts.size() - 1);
+        return rig.start(builder(id).memoryLimit(MEMORY_BYTES));
     }
 
     private static Jangada<Long> counting(RaftHost host, GroupId group) {
-        return host.<Long>group(group, (index, term, command) -> index).requestTimeout(LONG);
-    }
-
-    private static MembershipChange addVoter(int id) {
-        return MembershipChange.of(new MembershipStep.AddVoter(NodeId.of(id), MemberInfo.at(address(id))));
+        return host.<Long>group(group, (index, term, command) -> index).requestTimeout(MINUTE);
     }
 
     @Test
@@ -79,8 +67,7 @@ class GroupFairnessTest {
         int blocked = 6;
         CountDownLatch writing = new CountDownLatch(blocked);
         for (int id = 1; id <= blocked; id++) {
-            RaftNode<Long> node = host.group(new GroupId(id), new BlockedSnapshots(writing))
-                    .requestTimeout(LONG)
+            RaftNode<Long> node = RealRig.group(host, new GroupId(id), new BlockedSnapshots(writing))
                     .start();
             node.propose(new byte[1]).join();
             CompletableFuture<?> unused = node.takeSnapshot();
@@ -88,14 +75,14 @@ class GroupFairnessTest {
         writing.await();
 
         RaftNode<String> leader =
-                host.group(MODEST, new Lines()).requestTimeout(LONG).start();
+                RealRig.group(host, MODEST, new Lines()).start();
         for (int i = 0; i < 20; i++) {
             leader.propose(new byte[30_000]).join();
         }
         leader.takeSnapshot().join();
         RaftNode<String> follower =
-                start(2).group(MODEST, new Lines()).requestTimeout(LONG).join().start();
-        leader.changeMembership(addVoter(2), LONG).join();
+                start(2).group(MODEST, new Lines()).requestTimeout(MINUTE).join().start();
+        change(leader, new MembershipStep.AddVoter(NodeId.of(2), rig.info(2)));
         assertThat(follower.propose(new byte[1]).join()).isEqualTo("21");
     }
 
@@ -105,7 +92,7 @@ class GroupFairnessTest {
         List<RaftNode<Long>> greedy = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             RaftNode<Long> node = counting(host, new GroupId(id))
-                    .peer(NodeId.of(2), address(2))
+                    .peer(2, rig.address(2))
                     .start();
             greedy.add(node);
             List<CompletableFuture<Long>> results = node.proposeAll(Collections.nCopies(100, COMMAND));
@@ -133,11 +120,10 @@ class GroupFairnessTest {
             RaftNode<Long> leader = counting(leaders, new GroupId(id)).start();
             blocked.add(followers
                     .<Long>group(new GroupId(id), (index, term, command) -> released.join() ? index : 0)
-                    .requestTimeout(LONG)
+                    .requestTimeout(MINUTE)
                     .join()
                     .start());
-            MembershipStep learner = new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.at(address(2)));
-            leader.changeMembership(MembershipChange.of(learner), LONG).join();
+            change(leader, new MembershipStep.AddLearner(NodeId.of(2), rig.info(2)));
             for (int i = 0; i < 20; i++) {
                 proposeUntilAccepted(leader);
                 assertThat(followers.status().memory().usedBytes()).isLessThan(MEMORY_BYTES + 2 * COMMAND_BYTES);

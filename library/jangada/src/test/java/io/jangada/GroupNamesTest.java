@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionLimits;
@@ -41,6 +43,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -50,7 +53,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 class GroupNamesTest {
     private static final GroupId GROUP = new GroupId(77);
     private static final String PREFIX = "group " + GROUP + ": ";
-    private static final Duration LONG = Duration.ofMinutes(1);
     private static final List<String> MODULES = List.of(
             "library/api",
             "library/jangada",
@@ -85,12 +87,11 @@ class GroupNamesTest {
             "TcpTransport",
             "WatchedCredentials");
 
-    private static RaftHost host() throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(1), "localhost:10001")
-                .inMemory()
-                .network(new LocalNetwork())
-                .start();
+    @RegisterExtension
+    final RealRig rig = RealRig.local().inMemory();
+
+    private RaftHost host() throws IOException {
+        return rig.host(1).start();
     }
 
     @Test
@@ -143,7 +144,7 @@ class GroupNamesTest {
             while (log.with("last checkpoint").isEmpty()) {
                 try (RaftNode<String> node = host.group(GROUP, new Lines())
                         .logStore(failsAtClose)
-                        .requestTimeout(LONG)
+                        .requestTimeout(MINUTE)
                         .start()) {
                     node.propose(new byte[1]).join();
                 }
@@ -157,7 +158,7 @@ class GroupNamesTest {
     }
 
     private static <R> RaftNode<R> start(RaftHost host, StateMachine<R> machine) throws IOException {
-        return host.group(GROUP, machine).requestTimeout(LONG).start();
+        return RealRig.group(host, GROUP, machine).start();
     }
 
     @Test
@@ -195,7 +196,7 @@ class GroupNamesTest {
             RaftNode<SessionReply<String>> node =
                     start(host, new SessionStateMachine<>(new Lines(), ResultCodec.TEXT, SessionLimits.DEFAULT));
             Session<String> session = Session.open(
-                            node, SessionOptions.DEFAULT.withMaxInFlight(1).withDeadline(LONG))
+                            node, SessionOptions.DEFAULT.withMaxInFlight(1).withDeadline(MINUTE))
                     .join();
             assertThatThrownBy(() -> session.submit(new byte[1], Duration.ZERO)).hasMessageStartingWith(PREFIX);
             Semaphore blocked = new Semaphore(0);
@@ -228,7 +229,7 @@ class GroupNamesTest {
                     .hasMessageStartingWith(PREFIX);
             RaftNode<String> node = start(host, new Lines());
             node.readBarrier().join();
-            assertThatThrownBy(() -> node.restoreSnapshot(new ByteArrayInputStream(new byte[100]), LONG))
+            assertThatThrownBy(() -> node.restoreSnapshot(new ByteArrayInputStream(new byte[100]), MINUTE))
                     .isInstanceOf(IOException.class)
                     .hasMessageStartingWith(PREFIX);
             InputStream outdated = node.exportSnapshot(node.takeSnapshot().join());
@@ -268,7 +269,7 @@ class GroupNamesTest {
     }
 
     private static void add(RaftNode<?> node, NodeId id, String address) {
-        node.changeMembership(MembershipChange.of(new MembershipStep.AddLearner(id, MemberInfo.at(address))), LONG)
+        node.changeMembership(MembershipChange.of(new MembershipStep.AddLearner(id, MemberInfo.at(address))), MINUTE)
                 .join();
     }
 

@@ -1,48 +1,33 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
-import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A wrong address in one group does not disconnect the others. */
+/** A wrong address in one group does not disconnect the others. Nothing listens at the addresses 3 and 4. */
 @Timeout(120)
 @Isolated
 class HostAddressesTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
-
-    /** The addresses of the hosts 1 and 2, and two at which nothing listens. */
-    private final List<String> addresses = FreePorts.addresses(4);
-
-    private final Path folder;
-
-    HostAddressesTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
     private RaftHost host(int id) throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(id), addresses.get(id - 1))
-                .segmentBytes(1 << 20)
-                .directory(folder.resolve("host" + id))
-                .start();
+        return rig.host(id).segmentBytes(1 << 20).start();
     }
 
     private RaftNode<String> start(RaftHost host, int group, int peer, int address) throws IOException {
         return host.group(new GroupId(group), new Lines())
-                .peer(peer, addresses.get(address - 1))
-                .requestTimeout(LONG)
+                .peer(peer, rig.address(address))
+                .requestTimeout(MINUTE)
                 .start();
     }
 
@@ -63,11 +48,11 @@ class HostAddressesTest {
                     start(two, 1, 1, 1);
                 }
                 start(two, 2, 1, wrongForFirst);
-                assertThat(log.await("has the address '" + addresses.get(wrongForSecond - 1)))
+                assertThat(log.await("has the address '" + rig.address(wrongForSecond)))
                         .contains("group 2");
                 // After a restart, the right address can answer before the host tries the wrong one.
                 if (run == 0) {
-                    log.await("cannot connect to node 2 at " + addresses.get(wrongForSecond - 1));
+                    log.await("cannot connect to node 2 at " + rig.address(wrongForSecond));
                 }
                 healthy.readBarrier().join();
             }

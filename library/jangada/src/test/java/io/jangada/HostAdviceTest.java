@@ -1,5 +1,7 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -9,11 +11,9 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
-import io.jangada.core.model.MemberInfo;
-import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
@@ -22,15 +22,13 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The id and the folder of a host belong to all its groups, so no message about one group may advise to drop them. */
@@ -39,45 +37,27 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("slow")
 class HostAdviceTest {
     private static final GroupId GROUP = new GroupId(77);
-    private static final Duration LONG = Duration.ofMinutes(1);
     /** A pause of the machine must not end a leadership. */
     private static final Timing TIMING = Timing.ofMillis(50, 2_000, 3_000);
 
     private static final NodeId SECOND = NodeId.of(2);
 
-    private final List<String> addresses = FreePorts.addresses(2);
-    private final LogLines log = new LogLines("io.jangada");
-    private final Path folder;
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
-    HostAdviceTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-    }
-
-    @AfterEach
-    void stop() {
-        log.close();
-    }
+    private final LogLines log = rig.own(new LogLines("io.jangada"));
 
     private RaftHost host(int id) throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(id), addresses.get(id - 1))
-                .segmentBytes(1 << 20)
-                .timing(TIMING)
-                .directory(folder.resolve("host" + id))
-                .start();
+        return rig.host(id).segmentBytes(1 << 20).timing(TIMING).start();
     }
 
     private static Jangada<String> group(RaftHost host) {
-        return host.group(GROUP, new Lines()).requestTimeout(LONG);
-    }
-
-    private static void change(RaftNode<?> leader, MembershipStep step) {
-        leader.changeMembership(MembershipChange.of(step), LONG).join();
+        return host.group(GROUP, new Lines()).requestTimeout(MINUTE);
     }
 
     private RaftNode<String> addVoter(RaftNode<?> leader, RaftHost second) throws IOException {
         RaftNode<String> node = group(second).join().start();
-        change(leader, new MembershipStep.AddVoter(SECOND, MemberInfo.at(addresses.get(1))));
+        change(leader, new MembershipStep.AddVoter(SECOND, rig.info(2)));
         node.propose(new byte[1]).join();
         return node;
     }
@@ -109,24 +89,15 @@ class HostAdviceTest {
 
     @Test
     void aRemovedSingleNodeNeedsANewId() throws Exception {
-        LocalNetwork network = new LocalNetwork();
-        try (RaftNode<String> stays = single(1, network).start();
-                RaftNode<String> leaves = single(2, network).join().start()) {
-            change(stays, new MembershipStep.AddVoter(SECOND, MemberInfo.at("n2:1")));
+        try (RealRig local = RealRig.local().inMemory();
+ RaftNode<String> stays = local.node(1, new Lines()).timing(TIMING).start();
+ RaftNode<String> leaves = local.node(2, new Lines()).timing(TIMING).join().start()) {
+            change(stays, new MembershipStep.AddVoter(SECOND, local.info(2)));
             leaves.propose(new byte[1]).join();
             change(stays, new MembershipStep.Remove(SECOND));
             assertThat(List.of(log.await("was removed from its group"), failureOf(leaves)))
                     .allMatch(message -> message.contains("new node id") && !message.contains("RaftHost"));
         }
-    }
-
-    private static Jangada<String> single(int id, LocalNetwork network) {
-        return Jangada.builder(new Lines())
-                .self(NodeId.of(id), "n" + id + ":1")
-                .inMemory()
-                .network(network)
-                .timing(TIMING)
-                .requestTimeout(LONG);
     }
 
     @Test
@@ -136,7 +107,7 @@ class HostAdviceTest {
             RaftNode<String> leader = group(one).start();
             leader.propose(new byte[1]).join();
             RaftNode<String> rejected =
-                    group(two).peer(NodeId.of(1), addresses.get(0)).start();
+                    group(two).peer(NodeId.of(1), rig.address(1)).start();
             assertForHost(log.await("does not found a group"));
             assertForHost(failureOf(rejected));
 
@@ -157,7 +128,7 @@ class HostAdviceTest {
                 }
                 node.propose(new byte[1]).join();
             }
-            try (Stream<Path> files = Files.list(folder.resolve("host1/groups/" + GROUP))) {
+            try (Stream<Path> files = Files.list(rig.path("host1/groups/" + GROUP))) {
                 for (Path file : files.filter(each -> each.toString().endsWith(".snapshot"))
                         .toList()) {
                     Files.delete(file);
@@ -174,7 +145,7 @@ class HostAdviceTest {
             try (RaftNode<String> node = group(host).start()) {
                 node.propose("needle".getBytes(StandardCharsets.US_ASCII)).join();
             }
-            Path segment = folder.resolve("host1/log/0000000000000001.log");
+            Path segment = rig.path("host1/log/0000000000000001.log");
             byte[] bytes = Files.readAllBytes(segment);
             bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("needle")]++;
             Files.write(segment, bytes);
@@ -198,7 +169,7 @@ class HostAdviceTest {
 
     private Storage customLog(StoreOwner owner) throws IOException {
         return SegmentedLog.open(
-                folder.resolve("custom"),
+                rig.path("custom"),
                 new LogIdentity(owner.cluster(), owner.node()),
                 LogOptions.DEFAULT.withSegmentBytes(64 << 10));
     }

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,14 +8,13 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,43 +24,32 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A host deletes the data that it is told to delete, and nothing that an operator has put into its folder. */
 @Timeout(120)
 class HostFoldersTest {
     private static final GroupId GROUP = new GroupId(7);
-    private static final Duration LONG = Duration.ofMinutes(1);
 
-    private final Path folder;
-    private final Path ofGroup;
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
-    HostFoldersTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-        this.ofGroup = folder.resolve("host/groups/7");
+    private final Path ofGroup = rig.path("host1/groups/7");
+
+    HostFoldersTest() throws IOException {
         host().close();
     }
 
     private RaftHost host() throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(1), "n1:1")
-                .network(new LocalNetwork())
-                .segmentBytes(1 << 20)
-                .directory(folder.resolve("host"))
-                .start();
+        return rig.host(1).segmentBytes(1 << 20).start();
     }
 
     /** Adds a line to a single node outside the host, and copies its folder to that of the group. */
     private void copyInWith(String line) throws IOException {
-        try (RaftNode<String> node = Jangada.builder(new Lines())
-                .self(NodeId.of(1), "n1:1")
-                .network(new LocalNetwork())
-                .directory(folder.resolve("own"))
-                .requestTimeout(LONG)
-                .start()) {
+        try (RaftNode<String> node = rig.node(1, new Lines()).network(new LocalNetwork()).directory(rig.path("own")).start()) {
             node.propose(line.getBytes(StandardCharsets.UTF_8)).join();
         }
-        copy(folder.resolve("own"), ofGroup);
+        copy(rig.path("own"), ofGroup);
     }
 
     private static void copy(Path from, Path to) throws IOException {
@@ -75,7 +64,7 @@ class HostFoldersTest {
     private static List<String> read(RaftHost host, GroupId group) throws IOException {
         Lines lines = new Lines();
         try (RaftNode<String> node =
-                host.group(group, lines).requestTimeout(LONG).start()) {
+                RealRig.group(host, group, lines).start()) {
             return node.read(lines::all).join();
         }
     }
@@ -104,14 +93,14 @@ class HostFoldersTest {
         try (RaftHost host = host()) {
             read(host, GROUP);
         }
-        copy(folder.resolve("host/log"), folder.resolve("log before"));
-        copy(ofGroup, folder.resolve("group before"));
+        copy(rig.path("host1/log"), rig.path("log before"));
+        copy(ofGroup, rig.path("group before"));
         try (RaftHost host = host()) {
             host.remove(GROUP);
         }
-        Files.move(folder.resolve("host/log"), folder.resolve("log after"));
-        copy(folder.resolve("log before"), folder.resolve("host/log"));
-        copy(folder.resolve("group before"), ofGroup);
+        Files.move(rig.path("host1/log"), rig.path("log after"));
+        copy(rig.path("log before"), rig.path("host1/log"));
+        copy(rig.path("group before"), ofGroup);
         try (RaftHost host = host()) {
             assertThat(ofGroup).doesNotExist();
             assertThat(host.remove(GROUP)).isFalse();
@@ -152,7 +141,7 @@ class HostFoldersTest {
         };
         try (RaftHost host = host()) {
             RaftNode<Long> node = host.group(GROUP, new WithSnapshot(() -> slow))
-                    .requestTimeout(LONG)
+                    .requestTimeout(MINUTE)
                     .start();
             node.propose(new byte[1]).join();
             CompletableFuture<?> unused = node.takeSnapshot();
@@ -168,7 +157,7 @@ class HostFoldersTest {
 
     /** The worker still uses the store for a moment after it has closed the state, and nothing reports its end. */
     private static boolean removeAsAdvised(RaftHost host) throws IOException {
-        long untilNanos = System.nanoTime() + LONG.toNanos();
+        long untilNanos = System.nanoTime() + MINUTE.toNanos();
         while (true) {
             try {
                 return host.remove(GROUP);
@@ -189,7 +178,7 @@ class HostFoldersTest {
             return StateSnapshot.of(new byte[stateBytes]);
         });
         try (RaftHost host = host()) {
-            RaftNode<Long> node = host.group(GROUP, large).requestTimeout(LONG).start();
+            RaftNode<Long> node = RealRig.group(host, GROUP, large).start();
             node.propose(new byte[1]).join();
             node.takeSnapshot().join();
             for (int mebibytes = 1; mebibytes <= 16; mebibytes++) {

@@ -1,5 +1,7 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +11,7 @@ import io.jangada.api.spi.Storage;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.node.WorkerPool;
+import io.jangada.rig.RealRig;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogInspection;
 import io.jangada.storage.LogOptions;
@@ -21,40 +24,29 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The shared log of a host, seen through the host and through the tools for stopped nodes. */
 @Timeout(120)
 class HostLogTest {
     private static final GroupId FIRST = new GroupId(1);
     private static final GroupId SECOND = new GroupId(2);
-    private static final Duration LONG = Duration.ofMinutes(1);
 
-    private final LocalNetwork network = new LocalNetwork();
-    private final Path folder;
-
-    HostLogTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     private RaftHost startHost(int id) throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(id), "n" + id + ":1")
-                .network(network)
-                .segmentBytes(1 << 20)
-                .directory(folder.resolve("host" + id))
-                .start();
+        return rig.host(id).segmentBytes(1 << 20).start();
     }
 
     private static RaftNode<String> start(RaftHost host, GroupId group, Lines lines, int peer) throws IOException {
-        Jangada<String> builder = host.group(group, lines).requestTimeout(LONG);
+        Jangada<String> builder = host.group(group, lines).requestTimeout(MINUTE);
         return (peer == 0 ? builder : builder.peer(NodeId.of(peer), "n" + peer + ":1")).start();
     }
 
@@ -63,7 +55,7 @@ class HostLogTest {
     }
 
     private Path folderOf(GroupId group) {
-        return folder.resolve("host1/groups/" + group);
+        return rig.path("host1/groups/" + group);
     }
 
     @Test
@@ -83,7 +75,7 @@ class HostLogTest {
             assertThat(records).filteredOn(does -> does.contains("command")).hasSize(2);
             assertThat(intact.segments()).allMatch(segment -> segment.holes().isEmpty());
         }
-        Path segment = folder.resolve("host1/log/0000000000000001.log");
+        Path segment = rig.path("host1/log/0000000000000001.log");
         byte[] bytes = Files.readAllBytes(segment);
         bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("early 1")]++;
         Files.write(segment, bytes);
@@ -98,7 +90,7 @@ class HostLogTest {
         assertThat(NodeFolder.at(folderOf(FIRST)).describe().missing().isNothing())
                 .isFalse();
         assertThat(Files.readAllBytes(segment)).isEqualTo(bytes);
-        assertThatThrownBy(() -> LogInspection.open(folder.resolve("host1/log")))
+        assertThatThrownBy(() -> LogInspection.open(rig.path("host1/log")))
                 .hasMessageContaining("'groups'");
         assertThat(LogInspection.repair(folderOf(FIRST)).salvage()).hasSize(1);
 
@@ -123,7 +115,7 @@ class HostLogTest {
             kept.close();
             removed.close();
             host.remove(SECOND);
-            while (Files.exists(folder.resolve("host1/log/0000000000000003.log"))) {
+            while (Files.exists(rig.path("host1/log/0000000000000003.log"))) {
                 Thread.sleep(10);
             }
             Lines lines = new Lines();
@@ -146,18 +138,13 @@ class HostLogTest {
                 new Class<?>[] {HostEnvironment.class},
                 (self, method, arguments) ->
                         method.getName().equals("openLog") ? small : method.invoke(real, arguments));
-        try (RaftHost host = RaftHost.builder()
-                .self(NodeId.of(1), "n1:1")
-                .network(network)
-                .environment(environment)
+        try (RaftHost host = RaftHost.builder().self(NodeId.of(1), "n1:1").network(new LocalNetwork()).environment(environment)
                 .start()) {
             RaftNode<String> node = start(host, FIRST, new Lines(), 0);
             for (int left = 350; left > 0; left--) {
                 propose(node, "x".repeat(60_000));
             }
-            while (node.status().raft().firstIndex() == 1) {
-                Thread.sleep(10);
-            }
+            until(() -> node.status().raft().firstIndex() != 1);
             assertThat(node.status().disk().space().level()).isEqualTo(SpaceLevel.AMPLE);
         }
     }
@@ -190,17 +177,13 @@ class HostLogTest {
             assertThat(inspection.snapshots()).isEmpty();
             assertThat(inspection.verdict().isWhole()).isTrue();
         }
-        assertThat(folder.resolve("host1/groups")).isEmptyDirectory();
+        assertThat(rig.path("host1/groups")).isEmptyDirectory();
     }
 
     @Test
     void aGroupContinuesWithTheFolderOfASingleNode() throws IOException {
         startHost(1).close();
-        try (RaftNode<String> single = Jangada.builder(new Lines())
-                .self(NodeId.of(1), "n1:1")
-                .network(network)
-                .directory(folderOf(FIRST))
-                .requestTimeout(LONG)
+        try (RaftNode<String> single = rig.node(1, new Lines()).directory(folderOf(FIRST))
                 .start()) {
             propose(single, "a");
             single.takeSnapshot().join();
@@ -221,14 +204,14 @@ class HostLogTest {
     @Test
     void aGroupCanHaveACustomLog() throws IOException {
         StoreFactory<Storage> custom = owner -> SegmentedLog.open(
-                folder.resolve("custom"),
+                rig.path("custom"),
                 new LogIdentity(owner.cluster(), owner.node()),
                 LogOptions.DEFAULT.withSegmentBytes(64 << 10));
         for (int run = 1; run <= 2; run++) {
             try (RaftHost host = startHost(1)) {
                 RaftNode<String> node = host.group(FIRST, new Lines())
                         .logStore(custom)
-                        .requestTimeout(LONG)
+                        .requestTimeout(MINUTE)
                         .start();
                 assertThat(node.propose(new byte[1]).join()).isEqualTo(String.valueOf(run));
                 node.takeSnapshot().join();

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,7 +54,7 @@ class HostNamesTest {
             nodes.add((parts.length > 1 ? builder.listen(parts[1]) : builder).start());
         }
         for (RaftNode<?> node : nodes) {
-            MemberListTest.await(node, NodeStatus::ready);
+            await(node, NodeStatus::ready);
         }
         System.out.println("all are ready");
     }

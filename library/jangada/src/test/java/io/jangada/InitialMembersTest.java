@@ -11,6 +11,8 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.NodeFolder;
@@ -23,7 +25,6 @@ import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +32,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node that restarts before its log has a membership continues with the members of its first start. */
 @Timeout(120)
@@ -41,19 +42,11 @@ class InitialMembersTest {
     private static final NodeId THREE = NodeId.of(3);
     private static final GroupId GROUP = new GroupId(7);
 
-    private final Path folder;
-    private final LocalNetwork network = new LocalNetwork();
-
-    InitialMembersTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     private Jangada<String> node(int id) {
-        return Jangada.builder(new Lines())
-                .self(NodeId.of(id), "n" + id + ":1")
-                .network(network)
-                .requestTimeout(Duration.ofMinutes(1))
-                .directory(folder.resolve("node" + id));
+        return rig.node(id, new Lines());
     }
 
     private static Jangada<String> withPeers(Jangada<String> builder) {
@@ -67,10 +60,7 @@ class InitialMembersTest {
     }
 
     private Membership runOnHost(UnaryOperator<Jangada<String>> settings) throws IOException {
-        try (RaftHost host = RaftHost.builder()
-                .self(ONE, "n1:1")
-                .network(network)
-                .directory(folder.resolve("host"))
+        try (RaftHost host = rig.host(1)
                 .start()) {
             return run(settings.apply(host.group(GROUP, new Lines())));
         }
@@ -79,7 +69,7 @@ class InitialMembersTest {
     /** Removes the members from the list of groups, as release 0.3.0 does when it compacts the list. */
     private void unlistMembers() throws IOException {
         try (GroupCatalog catalog = GroupCatalog.open(
-                RealDisk.open(folder.resolve("host/host")),
+                RealDisk.open(rig.path("host1/host")),
                 new LogIdentity(new ClusterId(1), ONE),
                 LogOptions.DEFAULT,
                 new Resources())) {
@@ -90,7 +80,7 @@ class InitialMembersTest {
     @Test
     void theFileOfAnOlderReleaseReplacesTheListedMembers() throws IOException {
         runOnHost(InitialMembersTest::withPeers);
-        Disk ofGroup = RealDisk.open(folder.resolve("host/groups/7"));
+        Disk ofGroup = RealDisk.open(rig.path("host1/groups/7"));
         new MembersFile(ofGroup).write(Membership.NONE);
 
         assertThat(runOnHost(group -> group)).isEqualTo(Membership.NONE);
@@ -101,7 +91,7 @@ class InitialMembersTest {
     @Test
     void aGroupDoesNotNeedItsEmptyFolder() throws IOException {
         Membership first = runOnHost(InitialMembersTest::withPeers);
-        Path ofGroup = folder.resolve("host/groups/7");
+        Path ofGroup = rig.path("host1/groups/7");
         Files.delete(ofGroup);
         assertThat(runOnHost(group -> group)).isEqualTo(first);
 
@@ -153,7 +143,7 @@ class InitialMembersTest {
     void aForgottenPeerCanBeAddedUntilTheNodeHasVoted() throws IOException {
         run(node(1).peer(TWO, "n2:1"));
         assertThat(run(withPeers(node(1))).voters()).containsExactly(ONE, TWO, THREE);
-        vote(folder.resolve("node1"));
+        vote(rig.path("n1"));
         assertThat(run(withPeers(node(1)).peer(NodeId.of(4), "n4:1")).voters()).containsExactly(ONE, TWO, THREE);
     }
 
@@ -183,7 +173,7 @@ class InitialMembersTest {
     @Test
     void anExplicitMembershipDoesNotChangeANodeThatHasVoted() throws IOException {
         Membership first = run(withPeers(node(1)));
-        vote(folder.resolve("node1"));
+        vote(rig.path("n1"));
         assertThat(run(node(1).membership(Membership.ofVoters(ONE)))).isEqualTo(first);
     }
 
@@ -208,8 +198,8 @@ class InitialMembersTest {
     @Test
     void aNodeOfAnOlderVersionThatHasVotedForAPeerDoesNotStartAlone() throws IOException {
         run(withPeers(node(1)));
-        vote(folder.resolve("node1"));
-        Files.delete(folder.resolve("node1/MEMBERS"));
+        vote(rig.path("n1"));
+        Files.delete(rig.path("n1/MEMBERS"));
         assertThatThrownBy(() -> run(node(1))).hasMessageContaining("Call peer() or join()");
     }
 
@@ -221,19 +211,19 @@ class InitialMembersTest {
             two.propose(new byte[1]).join();
             one.readBarrier().join();
         }
-        Files.delete(folder.resolve("node1/MEMBERS"));
+        Files.delete(rig.path("n1/MEMBERS"));
         assertThat(run(node(1)).voters()).containsExactly(ONE, TWO);
     }
 
     @Test
     void aDamagedFileIsNotBelievedAndIsReplaced() throws IOException {
         Membership first = run(withPeers(node(1)));
-        Path file = folder.resolve("node1/MEMBERS");
+        Path file = rig.path("n1/MEMBERS");
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2] ^= 1;
         Files.write(file, bytes);
         // The remains of a write that a crash has interrupted.
-        Files.write(folder.resolve("node1/MEMBERS.tmp"), new byte[3]);
+        Files.write(rig.path("n1/MEMBERS.tmp"), new byte[3]);
         assertThatThrownBy(() -> run(node(1))).hasMessageContaining("Call peer() or join()");
         run(withPeers(node(1)));
         assertThat(run(node(1))).isEqualTo(first);

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +12,7 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.NodeFolder;
@@ -21,7 +23,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -29,54 +30,45 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A first state reaches any empty folder, and a failed attempt leaves that folder usable. */
 @Timeout(120)
 class InitialStateTest {
     private static final NodeId SELF = NodeId.of(1);
     private static final GroupId GROUP = new GroupId(7);
-    private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private final Path folder;
-    private final Path volume;
-    private final Path right;
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
-    InitialStateTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-        this.volume = folder.resolve("volume");
-        this.right = backupOf("right");
+    private final Path volume = rig.path("volume");
+    private final Path right = backupOf("right");
+
+    InitialStateTest() throws IOException {
         Files.createDirectories(volume.resolve("lost+found"));
     }
 
     private Path backupOf(String line) throws IOException {
         Lines lines = new Lines();
         lines.apply(1, 1, line.getBytes(UTF_8));
-        PortableSnapshot.write(lines.snapshot().orElseThrow(), folder.resolve(line));
-        return folder.resolve(line);
+        PortableSnapshot.write(lines.snapshot().orElseThrow(), rig.path(line));
+        return rig.path(line);
     }
 
     private List<Path> damagedBackups() throws IOException {
         byte[] bytes = Files.readAllBytes(right);
         bytes[bytes.length - 2] ^= 1;
         return List.of(
-                Files.write(folder.resolve("flipped"), bytes),
-                Files.write(folder.resolve("truncated"), Arrays.copyOf(bytes, bytes.length - 1)));
+                Files.write(rig.path("flipped"), bytes),
+                Files.write(rig.path("truncated"), Arrays.copyOf(bytes, bytes.length - 1)));
     }
 
-    private static Jangada<String> single(Path data, StateMachine<String> machine) {
-        return Jangada.builder(machine)
-                .self(SELF, "n1:1")
-                .network(new LocalNetwork())
-                .directory(data);
+    private Jangada<String> single(Path data, StateMachine<String> machine) {
+        return rig.node(1, machine).directory(data);
     }
 
     private HostBuilder host() {
-        return RaftHost.builder()
-                .self(SELF, "n1:1")
-                .network(new LocalNetwork())
-                .segmentBytes(32 << 10)
-                .directory(volume);
+        return rig.host(1).segmentBytes(32 << 10).directory(volume);
     }
 
     private static void requireLines(Function<Lines, Jangada<String>> builder, String... expected) throws IOException {
@@ -87,7 +79,7 @@ class InitialStateTest {
     }
 
     private void rejectsWrongBackupsAndAcceptsTheRightOne(Function<Lines, Jangada<String>> builder) throws IOException {
-        Path foreign = folder.resolve("foreign");
+        Path foreign = rig.path("foreign");
         PortableSnapshot.write(StateSnapshot.of(new byte[3]), foreign);
         assertThatThrownBy(builder.apply(new Lines()).initialState(foreign)::start)
                 .hasMessageContaining("cannot restore the backup");
@@ -115,7 +107,7 @@ class InitialStateTest {
 
     @Test
     void aBackupThatKillsTheProcessLeavesTheFolderUsable() throws IOException {
-        Path atCrash = Files.createDirectory(folder.resolve("crashed"));
+        Path atCrash = Files.createDirectory(rig.path("crashed"));
         StateMachine<String> crashing = new StateMachine<>() {
             @Override
             public String apply(long index, long term, byte[] command) {
@@ -180,7 +172,7 @@ class InitialStateTest {
 
     @Test
     void aPreparedFolderHasTheIdentityOfItsBackup() throws IOException {
-        Path data = folder.resolve("data");
+        Path data = rig.path("data");
         prepare(data, right);
         assertThatThrownBy(single(data, new Lines()).initialState(backupOf("other"))::start)
                 .hasMessageContaining("another state");
@@ -202,11 +194,9 @@ class InitialStateTest {
 
     @Test
     void aWrongBackupLeavesTheFolderOfAListUsable() throws IOException {
-        Function<Lines, Jangada<String>> builder = lines -> Jangada.builder(lines)
-                .members(MemberList.of(List.of("n1:1")).self("n1:1"))
-                .network(new LocalNetwork())
+        Function<Lines, Jangada<String>> builder = lines -> rig.listed(1, MemberList.of(rig.addresses(1)), lines)
                 .directory(volume);
-        Path foreign = folder.resolve("foreign");
+        Path foreign = rig.path("foreign");
         PortableSnapshot.write(StateSnapshot.of(new byte[3]), foreign);
         try (RaftNode<String> node =
                 builder.apply(new Lines()).initialState(foreign).start()) {

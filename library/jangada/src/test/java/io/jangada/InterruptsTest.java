@@ -10,10 +10,10 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
-import io.jangada.contract.OpenedParts;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.rig.RealRig;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.NodeFolder;
 import java.io.ByteArrayInputStream;
@@ -21,16 +21,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -40,20 +37,10 @@ class InterruptsTest {
     private static final NodeId SELF = NodeId.of(1);
     private static final GroupId FIRST = new GroupId(1);
     private static final GroupId SECOND = new GroupId(2);
-    private static final Duration LONG = Duration.ofMinutes(1);
     private static final byte[] LINE = {'a'};
 
-    private final Path folder;
-    private final OpenedParts opened = new OpenedParts();
-
-    InterruptsTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        opened.close();
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
     private interface Call<T> {
         T run() throws IOException;
@@ -102,24 +89,11 @@ class InterruptsTest {
     }
 
     private RaftNode<String> node(StateMachine<String> machine, String name) throws IOException {
-        RaftNode<String> node = Jangada.builder(machine)
-                .self(SELF, "127.0.0.1:0")
-                .directory(folder.resolve(name))
-                .requestTimeout(LONG)
-                .start();
-        opened.add(node::close);
-        return node;
+        return rig.start(rig.node(1, machine).listen("127.0.0.1:0").directory(rig.path(name)));
     }
 
     private RaftHost host() throws IOException {
-        RaftHost host =
-                RaftHost.builder().self(SELF, "127.0.0.1:0").directory(folder).start();
-        opened.add(host::close);
-        return host;
-    }
-
-    private static RaftNode<String> group(RaftHost host, GroupId id, StateMachine<String> machine) throws IOException {
-        return host.group(id, machine).requestTimeout(LONG).start();
+        return rig.start(rig.host(1));
     }
 
     @ParameterizedTest
@@ -139,16 +113,16 @@ class InterruptsTest {
     @EnumSource
     void aHostChangesItsGroups(Interrupt interrupt) throws IOException {
         RaftHost host = interrupt.call(this::host);
-        RaftNode<String> first = interrupt.call(() -> group(host, FIRST, new Lines()));
+        RaftNode<String> first = interrupt.call(() -> RealRig.group(host, FIRST, new Lines()).start());
         assertThat(first.propose(LINE).join()).isEqualTo("1");
         assertThat(interrupt.call(() -> host.remove(FIRST))).isTrue();
-        assertThat(folder.resolve("groups/1")).doesNotExist();
-        assertThat(group(host, SECOND, new Lines()).propose(LINE).join()).isEqualTo("1");
+        assertThat(rig.path("host1/groups/1")).doesNotExist();
+        assertThat(RealRig.group(host, SECOND, new Lines()).start().propose(LINE).join()).isEqualTo("1");
         interrupt.close(host::close);
 
         RaftHost again = interrupt.call(this::host);
         assertThat(again.groups()).containsExactly(SECOND);
-        RaftNode<String> second = interrupt.call(() -> group(again, SECOND, new Lines()));
+        RaftNode<String> second = interrupt.call(() -> RealRig.group(again, SECOND, new Lines()).start());
         assertThat(second.propose(LINE).join()).isEqualTo("2");
     }
 
@@ -161,7 +135,7 @@ class InterruptsTest {
         byte[] exported = interrupt.call(() -> export(node, snapshot));
         assertThat(export(node, snapshot)).isEqualTo(exported);
 
-        NodeFolder copy = NodeFolder.at(folder.resolve("new"));
+        NodeFolder copy = NodeFolder.at(rig.path("new"));
         interrupt.call(() -> {
             LogIdentity owner = new LogIdentity(new ClusterId(1), SELF);
             copy.create(owner, Membership.ofVoters(SELF), new ByteArrayInputStream(exported));
@@ -182,9 +156,9 @@ class InterruptsTest {
     @Test
     void userCodeMayLeaveTheThreadsOfAHostInterrupted() throws IOException {
         RaftHost host = host();
-        RaftNode<String> other = group(host, SECOND, new Lines());
+        RaftNode<String> other = RealRig.group(host, SECOND, new Lines()).start();
         for (int run = 1; run <= 3; run++) {
-            try (RaftNode<String> node = group(host, FIRST, new Interrupting(new Lines()))) {
+            try (RaftNode<String> node = RealRig.group(host, FIRST, new Interrupting(new Lines())).start()) {
                 node.onStatusChange(status -> interrupt());
                 node.addMetricsListener(interruptingListener());
                 assertThat(node.propose(LINE)

@@ -4,32 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.RaftNode;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 final class LocalNetworkTest {
-    private final LocalNetwork network = new LocalNetwork();
+    @RegisterExtension
+    final RealRig rig = RealRig.local().inMemory();
 
     private RaftNode<?> start(int self) throws IOException {
-        Jangada<?> node = Jangada.builder(new Lines())
-                .self(NodeId.of(self), address(self))
-                .inMemory();
-        for (int peer = 1; peer <= 3; peer++) {
-            if (peer != self) {
-                node.peer(NodeId.of(peer), address(peer));
-            }
-        }
-        return node.network(network).start();
-    }
-
-    private static String address(int node) {
-        return "127.0.0.1:" + node;
+        return rig.member(self, 3, new Lines()).start();
     }
 
     @Test

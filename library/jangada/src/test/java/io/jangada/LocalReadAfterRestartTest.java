@@ -4,35 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One of two voters restarts alone, so it has no leader. */
 @Timeout(120)
 class LocalReadAfterRestartTest {
-    private final LocalNetwork network = new LocalNetwork();
-    private final Path folder;
-
-    LocalReadAfterRestartTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     private RaftNode<String> start(int id, Lines lines) throws IOException {
-        return Jangada.builder(lines)
-                .network(network)
-                .directory(folder.resolve("n" + id))
-                .self(NodeId.of(id), "n" + id + ":1")
-                .peer(NodeId.of(3 - id), "n" + (3 - id) + ":1")
-                .requestTimeout(Duration.ofMinutes(1))
-                .start();
+        return rig.member(id, 2, lines).start();
     }
 
     @ParameterizedTest

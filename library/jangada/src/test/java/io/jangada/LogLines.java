@@ -48,7 +48,7 @@ public final class LogLines implements AutoCloseable {
         return List.copyOf(lines);
     }
 
-    List<String> with(String text) {
+    public List<String> with(String text) {
         return lines.stream().filter(line -> line.contains(text)).toList();
     }
 

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,45 +8,38 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.Witness;
-import io.jangada.ports.FreePorts;
 import io.jangada.ports.TestCertificate;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Instances with one list of addresses, on real folders and sockets. */
 @Timeout(180)
 class MemberListTest {
-    private final Path folder;
-    private final List<String> addresses = FreePorts.addresses(6);
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
+
+    private final List<String> addresses = rig.addresses(6);
     private final Map<Integer, RaftNode<String>> nodes = new TreeMap<>();
     private final int[] disks = new int[3];
     private Consumer<Jangada<?>> further = builder -> {};
     private int firstAddress;
     private int written;
 
-    MemberListTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
-
-    @AfterEach
-    void stopAll() {
-        nodes.values().forEach(RaftNode::close);
+    private void stopAll() {
+        rig.stopAll();
         nodes.clear();
     }
 
@@ -56,23 +50,12 @@ class MemberListTest {
     private void start(MemberList list, int... instances) throws IOException {
         for (int instance : instances) {
             Optional.ofNullable(nodes.remove(instance)).ifPresent(RaftNode::close);
-            Jangada<String> builder = Jangada.builder(new Lines())
-                    .members(list.self(addresses.get(firstAddress + instance)))
-                    .directory(folder.resolve(instance + "-" + disks[instance]))
-                    .requestTimeout(Duration.ofMinutes(1));
+            Jangada<String> builder = rig.listed(firstAddress + instance + 1, list, new Lines())
+                    .directory(rig.path(instance + "-" + disks[instance]))
+                    ;
             further.accept(builder);
-            nodes.put(instance, builder.start());
+            nodes.put(instance, rig.start(builder));
         }
-    }
-
-    static NodeStatus await(RaftNode<?> node, Predicate<NodeStatus> condition) throws Exception {
-        CompletableFuture<NodeStatus> met = new CompletableFuture<>();
-        node.onStatusChange(status -> {
-            if (condition.test(status)) {
-                met.complete(status);
-            }
-        });
-        return met.get();
     }
 
     private RaftNode<String> node(int instance) {
@@ -98,9 +81,9 @@ class MemberListTest {
         TestCertificate authority = TestCertificate.authority("CA");
         TestCertificate own = authority.issue("node");
         PeerTls tls = PeerTls.ofFiles(
-                Files.writeString(folder.resolve("crt"), own.certificatePem()),
-                Files.writeString(folder.resolve("key"), own.keyPem()),
-                Files.writeString(folder.resolve("ca"), authority.certificatePem()));
+                Files.writeString(rig.path("crt"), own.certificatePem()),
+                Files.writeString(rig.path("key"), own.keyPem()),
+                Files.writeString(rig.path("ca"), authority.certificatePem()));
         further = builder -> builder.tls(tls);
         start(list(3), 0, 1);
         awaitText(0, addresses.get(2) + ": Connection refused");
@@ -124,10 +107,7 @@ class MemberListTest {
     void aGroupWithIdsTakesAListAndGrowsAndShrinks() throws Exception {
         nodes.put(
                 0,
-                Jangada.builder(new Lines())
-                        .self(1, addresses.get(0))
-                        .directory(folder.resolve("0-0"))
-                        .start());
+                rig.start(rig.node(1, new Lines()).directory(rig.path("0-0"))));
         writeWhenReady();
         start(list(3), 1, 2);
         awaitText(1, "to use a list of members");
@@ -176,11 +156,11 @@ class MemberListTest {
     void onlyANewGroupReadsTheInitialState() throws Exception {
         Lines state = new Lines();
         state.apply(++written, 1, new byte[1]);
-        PortableSnapshot.write(state.snapshot().orElseThrow(), folder.resolve("backup"));
+        PortableSnapshot.write(state.snapshot().orElseThrow(), rig.path("backup"));
         LocalNetwork network = new LocalNetwork();
         further = builder -> builder.network(network);
         start(list(3), 0);
-        further = further.andThen(builder -> builder.initialState(folder.resolve("backup")));
+        further = further.andThen(builder -> builder.initialState(rig.path("backup")));
         start(list(3), 1, 2);
         awaitText(1, "another initial state");
         start(list(3), 0);
@@ -189,7 +169,7 @@ class MemberListTest {
         start(list(3), 0);
         writeWhenReady();
 
-        PortableSnapshot.write(new Lines().snapshot().orElseThrow(), folder.resolve("backup"));
+        PortableSnapshot.write(new Lines().snapshot().orElseThrow(), rig.path("backup"));
         assertThatThrownBy(() -> start(list(3), 0)).hasMessageContaining("has started from another backup");
     }
 

@@ -1,5 +1,7 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,24 +11,16 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.model.MemberInfo;
-import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.ReplicaIncarnation;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,33 +29,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class MovingReplicasTest {
     private static final GroupId GROUP = new GroupId(7);
-    private static final Duration LONG = Duration.ofMinutes(1);
     private static final byte[] LINE = {'a'};
 
-    private final Path folder;
-    private final List<String> addresses = FreePorts.addresses(2);
-    private final Map<Integer, RaftHost> hosts = new TreeMap<>();
-
-    MovingReplicasTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-    }
-
-    @AfterEach
-    void stop() {
-        hosts.values().forEach(RaftHost::close);
-    }
-
-    private RaftHost host(int id) {
-        return Objects.requireNonNull(hosts.get(id));
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
     private void startHost(int id, boolean customTransport) throws IOException {
-        HostBuilder builder =
-                RaftHost.builder().self(NodeId.of(id), addresses.get(id - 1)).directory(folder.resolve("host" + id));
-        if (customTransport) {
-            builder.transport(config -> withoutExtensions(TcpTransport.start(config)));
-        }
-        hosts.put(id, builder.start());
+        HostBuilder builder = rig.host(id);
+        rig.start(customTransport ? builder.transport(config -> withoutExtensions(TcpTransport.start(config))) : builder);
     }
 
     private static Transport withoutExtensions(Transport real) {
@@ -75,20 +50,17 @@ class MovingReplicasTest {
     }
 
     private Jangada<String> group(int id) {
-        return host(id).group(GROUP, new Lines())
-                .requestTimeout(LONG)
+        return rig.latestHost(id).group(GROUP, new Lines())
+                .requestTimeout(MINUTE)
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0));
     }
 
     private RaftNode<String> move(RaftNode<String> node, int from, int to) throws IOException {
         RaftNode<String> next = group(to).join().start();
-        MemberInfo info = MemberInfo.at(addresses.get(to - 1));
-        node.changeMembership(
-                        MembershipChange.of(new MembershipStep.Replace(NodeId.of(to), info, NodeId.of(from))), LONG)
-                .join();
+        change(node, new MembershipStep.Replace(NodeId.of(to), rig.info(to), NodeId.of(from)));
         // The only remaining voter must know that the change is committed.
         next.readBarrier().join();
-        assertThat(host(from).remove(GROUP)).isTrue();
+        assertThat(rig.latestHost(from).remove(GROUP)).isTrue();
         return next;
     }
 
@@ -105,7 +77,7 @@ class MovingReplicasTest {
         node.takeSnapshot().join();
         node = move(node, 1, 2);
 
-        host(1).close();
+        rig.latestHost(1).close();
         startHost(1, customTransport);
         assertThatThrownBy(group(1)::start).hasMessageContaining("join()");
         move(node, 2, 1).close();

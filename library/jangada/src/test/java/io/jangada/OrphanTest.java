@@ -1,23 +1,19 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
-import io.jangada.core.model.MemberInfo;
-import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,46 +22,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class OrphanTest {
     private static final GroupId GROUP = new GroupId(7);
-    private static final Duration LONG = Duration.ofMinutes(1);
 
-    private final List<String> addresses = FreePorts.addresses(4);
-    private final List<RaftHost> hosts = new ArrayList<>();
-    private final Path folder;
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
-    OrphanTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-    }
-
-    @AfterEach
-    void stop() {
-        hosts.forEach(RaftHost::close);
-    }
-
-    private RaftHost host(int id) throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(id), addresses.get(id - 1))
-                .segmentBytes(1 << 20)
-                .directory(folder.resolve("host" + id))
-                .start();
+    private void startHost(int id) throws IOException {
+        rig.start(rig.host(id).segmentBytes(1 << 20));
     }
 
     private Jangada<String> group(int id) {
-        return hosts.get(id - 1).group(GROUP, new Count()).requestTimeout(LONG);
-    }
-
-    private static void change(RaftNode<String> node, MembershipStep step) {
-        node.changeMembership(MembershipChange.of(step), LONG).join();
+        return rig.latestHost(id).group(GROUP, new Count()).requestTimeout(MINUTE);
     }
 
     private RaftNode<String> move(RaftNode<String> node, int from) throws IOException {
         RaftNode<String> next = group(from + 1).join().start();
         change(
                 node,
-                new MembershipStep.Replace(NodeId.of(from + 1), MemberInfo.at(addresses.get(from)), NodeId.of(from)));
+                new MembershipStep.Replace(NodeId.of(from + 1), rig.info(from + 1), NodeId.of(from)));
         next.readBarrier().join();
-        hosts.get(from - 1).remove(GROUP);
-        hosts.get(from - 1).close();
-        hosts.set(from - 1, host(from));
+        rig.latestHost(from).remove(GROUP);
+        rig.latestHost(from).close();
+        startHost(from);
         return next;
     }
 
@@ -73,17 +50,17 @@ class OrphanTest {
     @ValueSource(booleans = {false, true})
     void theHostsOfFormerMembersLeadItToTheGroup(boolean removedLast) throws Exception {
         for (int id = 1; id <= 4; id++) {
-            hosts.add(host(id));
+            startHost(id);
         }
         RaftNode<String> node = group(2).start();
         node.readBarrier().join();
         RaftNode<String> first = group(1).join().start();
-        change(node, new MembershipStep.AddLearner(NodeId.of(1), MemberInfo.at(addresses.get(0))));
+        change(node, new MembershipStep.AddLearner(NodeId.of(1), rig.info(1)));
         while (first.status().raft().currentMembership().infoOf(NodeId.of(1)).incarnation() == 0) {
             node.propose(new byte[1]).join();
         }
         first.readBarrier().join();
-        hosts.get(0).close();
+        rig.latestHost(1).close();
         MembershipStep removal = new MembershipStep.Remove(NodeId.of(1));
         if (!removedLast) {
             change(node, removal);
@@ -93,15 +70,13 @@ class OrphanTest {
             change(node, removal);
         }
         // After a restart, the leader has no connection to the former member.
-        hosts.get(3).close();
-        hosts.set(3, host(4));
+        rig.latestHost(4).close();
+        startHost(4);
         group(4).start().readBarrier().join();
 
-        hosts.set(0, host(1));
+        startHost(1);
         RaftNode<String> orphan = group(1).start();
-        while (!orphan.status().removed()) {
-            Thread.sleep(10);
-        }
+        until(() -> orphan.status().removed());
         assertThat(orphan.status().raft().currentMembership().members()).containsExactly(NodeId.of(1), NodeId.of(2));
     }
 }

@@ -6,8 +6,8 @@ import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
 import io.jangada.core.config.Timing;
-import io.jangada.core.model.NodeId;
 import io.jangada.node.WorkerPool;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,7 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OverloadedHostsTest {
     private static final int GROUPS = 200;
 
-    private final LocalNetwork network = new LocalNetwork();
+    @RegisterExtension
+    final RealRig rig = RealRig.local().inMemory();
+
     private final AtomicBoolean slow = new AtomicBoolean(true);
 
     /** With this listener, one turn of each group takes longer than the election timeout. */
@@ -34,10 +37,7 @@ class OverloadedHostsTest {
     };
 
     private RaftHost startHost(int id) throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(id), "n" + id + ":1")
-                .network(network)
-                .inMemory()
+        return rig.host(id)
                 .timing(Timing.ofMillis(20, 200, 300))
                 .threads(new WorkerPool.Sizes(1, 1, 1))
                 .spreadLeaders(false)
@@ -48,7 +48,7 @@ class OverloadedHostsTest {
         List<RaftNode<?>> nodes = new ArrayList<>();
         for (int id = 1; id <= GROUPS; id++) {
             RaftNode<?> node = host.group(new GroupId(id), (index, term, command) -> index)
-                    .peer(NodeId.of(peer), "n" + peer + ":1")
+                    .peer(peer, rig.address(peer))
                     .start();
             if (overloaded) {
                 node.addMetricsListener(slowTurns);

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -14,47 +15,43 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A learner gets its vote only when its state machine has the state. */
 @Timeout(120)
 class PromotionTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
     private static final NodeId SECOND = NodeId.of(2);
 
-    private final List<String> addresses = FreePorts.addresses(2);
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp().inMemory();
+
     private final CompletableFuture<Boolean> called = new CompletableFuture<>();
     private final CompletableFuture<Boolean> mayContinue = new CompletableFuture<>();
 
-    PromotionTest() throws IOException {}
-
     private Jangada<String> node(int id, StateMachine<String> machine) {
-        return Jangada.builder(machine)
-                .self(NodeId.of(id), addresses.get(id - 1))
-                .inMemory()
+        return rig.node(id, machine)
                 .timing(Timing.ofMillis(20, 2_000, 3_000))
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0))
-                .requestTimeout(LONG);
+                ;
     }
 
     private static CompletableFuture<MembershipAt> change(RaftNode<?> node, MembershipStep step) {
-        return node.changeMembership(MembershipChange.of(step), LONG);
+        return node.changeMembership(MembershipChange.of(step), MINUTE);
     }
 
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void aPromotionWaitsForTheStateMachine(boolean fromSnapshot, boolean automatic) throws IOException {
-        MemberInfo info = MemberInfo.at(addresses.get(1));
+        MemberInfo info = rig.info(2);
         try (RaftNode<String> leader = node(1, new Count()).start();
                 RaftNode<String> learner = node(2, new Blocked()).join().start()) {
             leader.propose(new byte[1]).join();
@@ -100,7 +97,7 @@ class PromotionTest {
                 RaftNode<String> learner = node(2, new Count()).join().start()) {
             leader.propose(new byte[1]).join();
             leader.takeSnapshot().join();
-            change(leader, new MembershipStep.AddVoter(SECOND, MemberInfo.at(addresses.get(1))))
+            change(leader, new MembershipStep.AddVoter(SECOND, rig.info(2)))
                     .join();
             learner.readBarrier().join();
             assertThat(learner.propose(new byte[1]).join()).isEqualTo("1002");

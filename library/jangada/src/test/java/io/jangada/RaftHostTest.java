@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,26 +11,23 @@ import io.jangada.api.ReadLevel;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
-import io.jangada.core.model.NodeId;
 import io.jangada.node.WorkerPool;
-import io.jangada.ports.FreePorts;
 import io.jangada.ports.TestCertificate;
+import io.jangada.rig.RealRig;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Phaser;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,38 +36,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RaftHostTest {
     private static final GroupId FIRST = new GroupId(1);
     private static final GroupId SECOND = new GroupId(2);
-    private static final Duration LONG = Duration.ofMinutes(1);
     private static final byte[] LINE = {'a'};
 
-    private final Path folder;
-    private final List<RaftHost> hosts = new ArrayList<>();
-
-    RaftHostTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
-
-    @AfterEach
-    void stop() {
-        hosts.forEach(RaftHost::close);
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
     private HostBuilder builder() {
-        return RaftHost.builder().self(NodeId.of(1), "127.0.0.1:0").directory(folder);
-    }
-
-    private RaftHost start(HostBuilder builder) throws IOException {
-        RaftHost host = builder.start();
-        hosts.add(host);
-        return host;
+        return rig.host(1).listen("127.0.0.1:0");
     }
 
     private static RaftNode<String> alone(RaftHost host, GroupId group) throws IOException {
-        return host.group(group, new Lines()).requestTimeout(LONG).start();
+        return host.group(group, new Lines()).requestTimeout(MINUTE).start();
     }
 
     @Test
     void groupsKeepTheirDataUntilTheyAreRemoved() throws IOException {
-        RaftHost before = start(builder());
+        RaftHost before = rig.start(builder());
         try (RaftNode<String> node = alone(before, FIRST)) {
             assertThat(node.propose(LINE).join()).isEqualTo("1");
             assertThat(before.node(FIRST)).containsSame(node);
@@ -83,10 +65,10 @@ class RaftHostTest {
         assertThat(before.remove(SECOND)).isTrue();
         assertThat(before.remove(SECOND)).isFalse();
         assertThat(second.status().health()).isEqualTo(NodeStatus.Health.CLOSED);
-        assertThat(folder.resolve("groups/2")).doesNotExist();
+        assertThat(rig.path("host1/groups/2")).doesNotExist();
         before.close();
 
-        RaftHost after = start(builder());
+        RaftHost after = rig.start(builder());
         assertThat(after.groups()).containsExactly(FIRST);
         assertThat(alone(after, FIRST).propose(LINE).join()).isEqualTo("3");
         assertThatThrownBy(() -> alone(after, SECOND)).hasMessageContaining("was removed from this host");
@@ -95,11 +77,11 @@ class RaftHostTest {
 
     @Test
     void oneFactoryRestartsAllGroupsEvenIfOneFails() throws IOException {
-        RaftHost before = start(builder());
+        RaftHost before = rig.start(builder());
         alone(before, FIRST).propose(LINE).join();
         alone(before, SECOND).propose(LINE).join();
         before.close();
-        RaftHost host = start(builder());
+        RaftHost host = rig.start(builder());
 
         assertThatThrownBy(() -> host.startGroups(group -> {
                     if (group.equals(FIRST)) {
@@ -111,7 +93,7 @@ class RaftHostTest {
         assertThat(host.node(SECOND)).isPresent();
 
         Map<GroupId, RaftNode<String>> started =
-                host.startGroups(group -> new Lines(), (group, builder) -> builder.requestTimeout(LONG));
+                host.startGroups(group -> new Lines(), (group, builder) -> builder.requestTimeout(MINUTE));
         assertThat(started).containsOnlyKeys(FIRST);
         assertThat(started.values())
                 .allSatisfy(node -> assertThat(node.propose(LINE).join()).isEqualTo("2"));
@@ -127,7 +109,7 @@ class RaftHostTest {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
         Phaser together = new Phaser(parallel ? 2 : 1);
 
-        RaftHost host = start(builder()
+        RaftHost host = rig.start(builder()
                 .parallelStart(parallel)
                 .stateMachines(
                         group -> {
@@ -135,7 +117,7 @@ class RaftHostTest {
                             together.arriveAndAwaitAdvance();
                             return new Lines();
                         },
-                        (group, builder) -> builder.requestTimeout(LONG)));
+                        (group, builder) -> builder.requestTimeout(MINUTE)));
 
         assertThat(threads.contains(Thread.currentThread())).isEqualTo(!parallel);
         assertThat(List.of(FIRST, SECOND)).allMatch(group -> "2"
@@ -144,18 +126,12 @@ class RaftHostTest {
 
     @Test
     void aDrainedHostLeadsOnlyTheGroupsThatHaveNoOtherVoter() throws IOException {
-        LocalNetwork network = new LocalNetwork();
-        List<String> addresses = List.of("one:1", "two:1");
         for (int id = 1; id <= 2; id++) {
-            RaftHost host = start(RaftHost.builder()
-                    .self(NodeId.of(id), addresses.get(id - 1))
-                    .inMemory()
-                    .network(network));
-            startMember(host, id, addresses, FIRST);
+            startMember(rig.start(rig.host(id).inMemory()), 2, FIRST);
         }
-        RaftNode<?> node = hosts.get(0).node(FIRST).orElseThrow();
+        RaftNode<?> node = rig.latestHost(1).node(FIRST).orElseThrow();
         node.readBarrier().join();
-        RaftHost leader = hosts.get(node.status().raft().leads() ? 0 : 1);
+        RaftHost leader = rig.latestHost(node.status().raft().leads() ? 1 : 2);
         alone(leader, SECOND).readBarrier().join();
 
         assertThat(leader.drain().join()).containsExactly(SECOND);
@@ -169,21 +145,21 @@ class RaftHostTest {
 
     @Test
     void lostDataIsDetected() throws IOException {
-        RaftHost host = start(builder());
+        RaftHost host = rig.start(builder());
         alone(host, FIRST).close();
         host.close();
-        Files.move(folder.resolve("log"), folder.resolve("moved log"));
+        Files.move(rig.path("host1/log"), rig.path("moved log"));
         try (RaftHost withoutLog = builder().start()) {
             assertThatThrownBy(() -> alone(withoutLog, FIRST)).hasMessageContaining("deleted or replaced");
         }
 
-        Files.move(folder.resolve("host"), folder.resolve("moved"));
+        Files.move(rig.path("host1/host"), rig.path("moved"));
         assertThatThrownBy(builder()::start).hasMessageContaining("no folder 'host'");
     }
 
     @Test
     void mistakesAreRejected() throws IOException {
-        RaftHost host = start(builder());
+        RaftHost host = rig.start(builder());
         RaftNode<String> node = alone(host, FIRST);
         Jangada<String> second = host.group(SECOND, new Lines());
 
@@ -193,7 +169,7 @@ class RaftHostTest {
         assertThatThrownBy(() -> alone(host, new GroupId(0))).hasMessageContaining("reserved");
         assertThatThrownBy(() -> node.reconfigure(settings -> settings.withTiming(Timing.ofMillis(60, 500, 1_000))))
                 .hasMessageContaining("one group");
-        assertThatThrownBy(() -> second.directory(folder)).hasMessageContaining("RaftHost.builder()");
+        assertThatThrownBy(() -> second.directory(rig.path("other"))).hasMessageContaining("RaftHost.builder()");
         assertThatThrownBy(second.snapshotLimits(new SnapshotLimits(0, 64 << 20, 64))::start)
                 .hasMessageContaining("HostBuilder.limits");
         assertThatThrownBy(node.read(() -> {
@@ -209,7 +185,7 @@ class RaftHostTest {
 
     @Test
     void aBlockedGroupTimesOutAndDoesNotStopOthers() throws IOException {
-        RaftHost host = start(builder().inMemory().threads(new WorkerPool.Sizes(1, 1, 1)));
+        RaftHost host = rig.start(builder().inMemory().threads(new WorkerPool.Sizes(1, 1, 1)));
         RaftNode<String> blocked = host.group(FIRST, new Lines())
                 .requestTimeout(Duration.ofMillis(100))
                 .start();
@@ -225,42 +201,30 @@ class RaftHostTest {
 
     @Test
     void groupsOverTlsSurviveTheLossOfAHost() throws IOException {
-        List<String> addresses = FreePorts.addresses(3);
         TestCertificate authority = TestCertificate.authority("CA");
-        Path trusted = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());
+        Path trusted = Files.writeString(rig.path("ca.crt"), authority.certificatePem());
         for (int id = 1; id <= 3; id++) {
             TestCertificate own = authority.issue("node " + id);
-            RaftHost host = start(RaftHost.builder()
-                    .self(NodeId.of(id), addresses.get(id - 1))
-                    .directory(folder.resolve("host" + id))
+            RaftHost host = rig.start(rig.host(id)
                     .tls(PeerTls.ofFiles(
-                            Files.writeString(folder.resolve(id + ".crt"), own.certificatePem()),
-                            Files.writeString(folder.resolve(id + ".key"), own.keyPem()),
+                            Files.writeString(rig.path(id + ".crt"), own.certificatePem()),
+                            Files.writeString(rig.path(id + ".key"), own.keyPem()),
                             trusted)));
-            startMember(host, id, addresses, FIRST);
-            startMember(host, id, addresses, SECOND);
+            startMember(host, 3, FIRST);
+            startMember(host, 3, SECOND);
         }
-        RaftNode<?> node = hosts.get(0).node(FIRST).orElseThrow();
+        RaftNode<?> node = rig.latestHost(1).node(FIRST).orElseThrow();
         long index = node.readBarrier().join();
         // There may be an election at this moment.
-        hosts.remove((int) Math.max(0, node.status().raft().leader().value() - 1))
-                .close();
-
-        for (RaftHost host : hosts) {
+        long lost = Math.max(1, node.status().raft().leader().value());
+        rig.latestHost(lost).close();
+        for (RaftHost host : List.of(rig.latestHost(lost % 3 + 1), rig.latestHost((lost + 1) % 3 + 1))) {
             assertThat(host.node(FIRST).orElseThrow().readBarrier().join()).isGreaterThanOrEqualTo(index);
             assertThat(host.node(SECOND).orElseThrow().readBarrier().join()).isPositive();
         }
     }
 
-    /** Starts a member of a group that runs on all addresses. */
-    static RaftNode<String> startMember(RaftHost host, int self, List<String> addresses, GroupId group)
-            throws IOException {
-        Jangada<String> builder = host.group(group, new Lines()).requestTimeout(LONG);
-        for (int peer = 1; peer <= addresses.size(); peer++) {
-            if (peer != self) {
-                builder.peer(NodeId.of(peer), addresses.get(peer - 1));
-            }
-        }
-        return builder.start();
+    private void startMember(RaftHost host, int size, GroupId group) throws IOException {
+        rig.withPeers(RealRig.group(host, group, new Lines()), host.id().value(), size).start();
     }
 }

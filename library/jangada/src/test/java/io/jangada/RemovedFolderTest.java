@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.NodeEvent;
@@ -7,38 +8,22 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
-import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
+import io.jangada.rig.RealRig;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A removed node that starts again with its folder, over TCP. */
 @Timeout(120)
 class RemovedFolderTest {
-    private final Path folder;
-    private final List<String> addresses = FreePorts.addresses(2);
-
-    RemovedFolderTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
     private Jangada<String> builder(int id) {
-        return Jangada.builder(new Lines())
-                .self(NodeId.of(id), addresses.get(id - 1))
-                .directory(folder.resolve("node" + id))
-                .requestTimeout(Duration.ofSeconds(60));
-    }
-
-    private static void change(RaftNode<String> node, MembershipStep step) throws Exception {
-        node.changeMembership(MembershipChange.of(step), Duration.ofSeconds(60)).get();
+        return rig.node(id, new Lines());
     }
 
     /** Also waits for the leader's own change that stores the incarnation, because it would block the next change. */
@@ -61,7 +46,7 @@ class RemovedFolderTest {
         try (RaftNode<String> stays = builder(1).start()) {
             try (RaftNode<String> leaves = builder(2).join().start()) {
                 stays.readBarrier().get();
-                addLearner(stays, NodeId.of(2), addresses.get(1));
+                addLearner(stays, NodeId.of(2), rig.address(2));
                 leaves.readBarrier().get();
             }
             change(stays, new MembershipStep.Remove(NodeId.of(2)));

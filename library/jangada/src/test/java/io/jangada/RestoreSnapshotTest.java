@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,13 +10,12 @@ import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.SnapshotFailedException;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -27,13 +27,11 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The blocking call that restores a backup, with a state of files on a real disk. */
 @Timeout(120)
 class RestoreSnapshotTest {
-    private static final Duration MINUTE = Duration.ofMinutes(1);
-
     /** Each command is a size, and adds a file with that many random bytes. */
     private static final class Files implements StateMachine<Integer> {
         private final Map<String, byte[]> files = new TreeMap<>();
@@ -84,24 +82,21 @@ class RestoreSnapshotTest {
     }
 
     private final Files state = new Files();
-    private final Path folder;
+
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
+
     private final RaftNode<Integer> node;
     private final Semaphore unblock = new Semaphore(0);
 
-    RestoreSnapshotTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-        node = Jangada.builder(state)
-                .self(NodeId.of(1), "a:1")
-                .network(new LocalNetwork())
-                .directory(folder)
-                .start();
+    RestoreSnapshotTest() throws IOException {
+        node = rig.start(rig.node(1, state));
         List.of(0, 600_000, 0, 10).forEach(this::add);
     }
 
     @AfterEach
     void stop() {
         unblock.release();
-        node.close();
     }
 
     private int add(int bytes) {
@@ -134,7 +129,7 @@ class RestoreSnapshotTest {
     @Test
     void theNodeComputesNoDigestOfAFileThatNeedsNone() throws IOException {
         node.takeSnapshot().join();
-        try (var stored = java.nio.file.Files.walk(folder)) {
+        try (var stored = java.nio.file.Files.walk(rig.path("n1"))) {
             assertThat(stored.map(path -> String.valueOf(path.getFileName())))
                     .filteredOn(name -> name.matches("0{8}.*[.]part"))
                     .hasSize(1);

@@ -6,20 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,7 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 @Tag("slow")
 class SeededFoldersTest {
-    private final LocalNetwork network = new LocalNetwork();
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     @ParameterizedTest
     @CsvSource({
@@ -49,22 +47,14 @@ class SeededFoldersTest {
         "unstarted,false,ac",
         "prepared,false,ac"
     })
-    void theGroupContinues(String use, boolean withBackup, String expected, @TempDir Path folder) throws IOException {
-        unpack(use, folder);
+    void theGroupContinues(String use, boolean withBackup, String expected) throws IOException {
+        unpack(use, rig.path(""));
         for (String kind : List.of("node", "host")) {
-            Deque<Runnable> opened = new ArrayDeque<>();
-            try {
                 List<Lines> lines = List.of(new Lines(), new Lines());
                 List<RaftNode<String>> nodes = new ArrayList<>();
                 for (int id = 1; id <= 2; id++) {
-                    Path data = folder.resolve(kind + "-" + use + id);
-                    Jangada<String> builder = builder(kind, id, data, lines.get(id - 1), opened)
-                            .peer(3 - id, "n" + (3 - id) + ":1")
-                            .requestTimeout(Duration.ofMinutes(1));
-                    RaftNode<String> node =
-                            (withBackup ? builder.initialState(folder.resolve("backup")) : builder).start();
-                    opened.push(node::close);
-                    nodes.add(node);
+                    Jangada<String> builder = rig.withPeers(builder(kind, id, rig.path(kind + "-" + use + id), lines.get(id - 1)), id, 2);
+                nodes.add(rig.start(withBackup ? builder.initialState(rig.path("backup")) : builder));
                 }
                 nodes.get(0).readBarrier().join();
                 nodes.get(0).propose("c".getBytes(UTF_8)).join();
@@ -74,29 +64,16 @@ class SeededFoldersTest {
                             .as(kind)
                             .isEqualTo(expected);
                 }
-            } finally {
-                opened.forEach(Runnable::run);
-            }
+            rig.stopAll();
         }
     }
 
-    private Jangada<String> builder(String kind, int id, Path data, Lines lines, Deque<Runnable> opened)
-            throws IOException {
+    private Jangada<String> builder(String kind, int id, Path data, Lines lines) throws IOException {
         if (kind.equals("node")) {
-            return Jangada.builder(lines)
-                    .self(id, "n" + id + ":1")
-                    .network(network)
-                    .directory(data);
+            return rig.node(id, lines).directory(data);
         }
-        RaftHost host = RaftHost.builder()
-                .self(NodeId.of(id), "n" + id + ":1")
-                .network(network)
-                .directory(data)
-                .segmentBytes(32 << 10)
-                .spreadLeaders(false)
-                .start();
-        opened.push(host::close);
-        return host.group(new GroupId(7), lines);
+        RaftHost host = rig.start(rig.host(id).directory(data).segmentBytes(32 << 10).spreadLeaders(false));
+        return RealRig.group(host, new GroupId(7), lines);
     }
 
     private static void unpack(String use, Path folder) throws IOException {

@@ -1,20 +1,19 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.SnapshotLimits;
-import io.jangada.core.model.MemberInfo;
-import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,17 +21,19 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The memory limit of a host covers the messages that wait for other hosts. */
 @Timeout(120)
 class SendQueuesTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
     private static final int COMMAND_BYTES = 64 << 10;
     private static final long MEMORY_BYTES = 2 << 20;
     private static final int GROUPS = 5;
     private static final int COMMANDS = 40;
 
-    private final List<String> addresses = FreePorts.addresses(2);
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp().inMemory();
+
     private final List<TcpTransport> transports = new ArrayList<>();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private final RaftHost leaders = host(1);
@@ -43,34 +44,27 @@ class SendQueuesTest {
     @AfterEach
     void stop() {
         released.complete(true);
-        leaders.close();
-        learners.close();
     }
 
     private RaftHost host(int id) throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(id), addresses.get(id - 1))
-                .inMemory()
+        return rig.start(rig.host(id)
                 .limits(Limits.DEFAULT.withMaxCommandBytes(COMMAND_BYTES).withMaxAppendBytes(COMMAND_BYTES))
                 .memoryLimit(MEMORY_BYTES)
                 .transport(config -> {
                     TcpTransport transport = TcpTransport.start(config.withIoThreads(1));
                     transports.add(transport);
                     return transport;
-                })
-                .start();
+}));
     }
 
     private static Jangada<String> group(RaftHost host, int id) {
-        return host.group(new GroupId(id), new Lines())
-                .requestTimeout(LONG)
+        return RealRig.group(host, new GroupId(id), new Lines())
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0));
     }
 
     private RaftNode<String> addLearner(RaftNode<String> leader, int id) throws IOException {
         RaftNode<String> learner = group(learners, id).join().start();
-        MembershipStep step = new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.at(addresses.get(1)));
-        leader.changeMembership(MembershipChange.of(step), LONG).join();
+        change(leader, new MembershipStep.AddLearner(NodeId.of(2), rig.info(2)));
         return learner;
     }
 
@@ -82,13 +76,11 @@ class SendQueuesTest {
     }
 
     /** Sends no request, because the messages of the catch-up can leave no memory for one. */
-    private static void awaitCatchUp(List<RaftNode<String>> leading, List<RaftNode<String>> learning)
-            throws InterruptedException {
+    private static void awaitCatchUp(List<RaftNode<String>> leading, List<RaftNode<String>> learning) {
         for (int i = 0; i < GROUPS; i++) {
             long index = leading.get(i).status().raft().commitIndex();
-            while (learning.get(i).status().appliedIndex() < index) {
-                Thread.sleep(10);
-            }
+            RaftNode<String> learner = learning.get(i);
+ until(() -> learner.status().appliedIndex() >= index);
         }
     }
 

@@ -1,13 +1,13 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.core.config.SnapshotLimits;
-import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import io.jangada.session.Proposer;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
@@ -19,22 +19,19 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Sends commands in sessions to three nodes while leaders stop and restart. Every command takes effect exactly once.
@@ -47,15 +44,11 @@ class SessionClusterTest {
     private static final int CLIENTS = 3;
     private static final int COMMANDS = 300;
 
-    private final Path folder;
-    private final List<String> addresses;
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
+
     private final List<Lines> machines = new ArrayList<>();
     private final List<RaftNode<SessionReply<String>>> nodes = new CopyOnWriteArrayList<>();
-
-    SessionClusterTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-        this.addresses = FreePorts.addresses(3);
-    }
 
     @BeforeEach
     void startThree() throws IOException {
@@ -63,11 +56,6 @@ class SessionClusterTest {
             machines.add(new Lines());
             nodes.add(startOne(id));
         }
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(RaftNode::close);
     }
 
     // [wrap
@@ -93,20 +81,10 @@ class SessionClusterTest {
     // any node]
 
     private RaftNode<SessionReply<String>> startOne(int id) throws IOException {
-        Jangada<SessionReply<String>> builder = builderWithSessions(machines.get(id - 1));
-        for (int other = 1; other <= 3; other++) {
-            String address = addresses.get(other - 1);
-            builder = other == id ? builder.self(NodeId.of(other), address) : builder.peer(NodeId.of(other), address);
-        }
-        return builder.directory(folder.resolve("node" + id))
-                .requestTimeout(Duration.ofMinutes(1))
+        return rig.start(rig.withPeers(rig.connect(builderWithSessions(machines.get(id - 1))), id, 3)
+                .self(id, rig.address(id)).directory(rig.path("n" + id))
                 .snapshots(new SnapshotPolicy(200, 1 << 20))
-                .snapshotLimits(new SnapshotLimits(20, 1 << 16, 100 << 20))
-                .start();
-    }
-
-    private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(60, TimeUnit.SECONDS);
+                .snapshotLimits(new SnapshotLimits(20, 1 << 16, 100 << 20)));
     }
 
     private int leader() {

@@ -1,7 +1,8 @@
 package io.jangada;
 
-import static io.jangada.Nodes.bytes;
-import static io.jangada.Nodes.failure;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,6 @@ import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.storage.PortableSnapshot;
-import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.GenericDeclaration;
 import java.nio.file.Files;
@@ -32,27 +32,18 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 class SessionMistakesTest {
-    private final Nodes nodes;
-
-    SessionMistakesTest(@TempDir Path folder) {
-        nodes = new Nodes(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.close();
-    }
+    @RegisterExtension
+    final Nodes nodes = new Nodes();
 
     private static SessionStateMachine<String> wrap(Text text) {
         return new SessionStateMachine<>(text, ResultCodec.TEXT);
@@ -71,14 +62,14 @@ class SessionMistakesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void laterSessionsAreRefusedAndTheMigrationKeepsTheData(boolean inFolders) throws IOException {
+    void laterSessionsAreRefusedAndTheMigrationKeepsTheData(boolean inFolders) throws Exception {
         nodes.restart(new Text()).propose(bytes("data")).join();
         assertThatThrownBy(() -> nodes.restart(wrap(new Text())))
                 .hasMessageContaining("SessionStateMachine.emptyTable");
 
         RaftNode<String> previous = nodes.restart(inFolders ? new Text().inFolders() : new Text());
         previous.readBarrier().join();
-        Path migrated = nodes.folder.resolve("migrated");
+        Path migrated = nodes.path("migrated");
         try (InputStream in = Files.newInputStream(nodes.export(previous))) {
             PortableSnapshot.open(in).writeWith(SessionStateMachine.emptyTable(SessionLimits.DEFAULT), migrated);
         }
@@ -89,7 +80,7 @@ class SessionMistakesTest {
     }
 
     @Test
-    void aLogWithRefusedCommandsStillOpens() throws IOException {
+    void aLogWithRefusedCommandsStillOpens() throws Exception {
         // Without validation, as up to release 0.5.0.
         RaftNode<SessionReply<String>> old = nodes.restart(hidden());
         assertThat(old.propose(bytes("first")).join()).isInstanceOf(SessionReply.Refused.class);
@@ -111,7 +102,7 @@ class SessionMistakesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void neitherAWrapperNorAnOpenedSessionHidesPlainData(int positionOfOpen) throws IOException {
+    void neitherAWrapperNorAnOpenedSessionHidesPlainData(int positionOfOpen) throws Exception {
         List<byte[]> commands = new ArrayList<>(List.of(bytes("a"), bytes("b")));
         commands.add(positionOfOpen, SessionCommand.open(0));
         nodes.restart(new Text()).proposeAll(commands).forEach(CompletableFuture::join);
@@ -129,7 +120,7 @@ class SessionMistakesTest {
         nodes.restart(wrap(new Text())).readBarrier().join();
 
         // Release 0.5.0 does not write this file.
-        Path mark = nodes.folder.resolve("n1/SESSIONS");
+        Path mark = nodes.path("n1/SESSIONS");
         Files.delete(mark);
         assertThatThrownBy(() -> nodes.restart(wrap(new Text()))).hasMessageContaining("create the file SESSIONS");
         Files.createFile(mark);
@@ -142,7 +133,7 @@ class SessionMistakesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void removedSessionsAreRefused(boolean hasSnapshot) throws IOException {
+    void removedSessionsAreRefused(boolean hasSnapshot) throws Exception {
         var node = nodes.restart(wrap(new Text()));
         open(node).submit(bytes("a")).join();
         if (hasSnapshot) {
@@ -152,12 +143,12 @@ class SessionMistakesTest {
         assertThat(failure(nodes.restart(new Text()).readBarrier())).hasMessageContaining("the file NO_SESSIONS");
         assertThat(open(nodes.restart(wrap(new Text()))).submit(bytes("b")).join())
                 .isEqualTo("ab");
-        Files.createFile(nodes.folder.resolve("n1/NO_SESSIONS"));
+        Files.createFile(nodes.path("n1/NO_SESSIONS"));
         assertThat(nodes.restart(new Text()).propose(bytes("c")).join()).endsWith("c");
     }
 
     @Test
-    void theClockLimitPassesAWrapper() throws IOException {
+    void theClockLimitPassesAWrapper() throws Exception {
         var node = nodes.restart(hidden());
         Session<String> session = open(node);
         node.propose(SessionCommand.open(SessionCommand.MAX_NOW_MILLIS)).join();
@@ -173,7 +164,7 @@ class SessionMistakesTest {
     }
 
     @Test
-    void aWrapperThatConvertsTheResultsKeepsItsSessions() throws IOException {
+    void aWrapperThatConvertsTheResultsKeepsItsSessions() throws Exception {
         RaftNode<String> node = nodes.restart(converted());
         long id = node.proposeForPosition(SessionCommand.open(System.currentTimeMillis()))
                 .join()
@@ -190,34 +181,29 @@ class SessionMistakesTest {
 
     @Test
     void theFirstExecutedCommandRecordsTheSessions() throws Exception {
-        Path mark = nodes.folder.resolve("n1/SESSIONS");
+        Path mark = nodes.path("n1/SESSIONS");
         open(nodes.restart(wrap(new Text())));
-        nodes.close();
+        nodes.stopAll();
         assertThat(mark).doesNotExist();
 
         open(nodes.restart(wrap(new Text()))).submit(bytes("a")).join();
-        awaitFile(mark);
-        nodes.close();
+        // The node writes the file in the background, and does not wait for that when it closes.
+        until(() -> Files.exists(mark));
+        nodes.stopAll();
 
         // Releases up to 0.6.0 leave such a folder.
         Files.delete(mark);
         assertThat(open(nodes.restart(wrap(new Text()))).submit(bytes("b")).join())
                 .isEqualTo("ab");
-        awaitFile(mark);
-    }
-
-    /** The node writes it in the background, and does not wait for that when it closes. */
-    private static void awaitFile(Path mark) throws InterruptedException {
-        while (!Files.exists(mark)) {
-            Thread.sleep(10);
-        }
+        // The node writes the file in the background, and does not wait for that when it closes.
+        until(() -> Files.exists(mark));
     }
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void aCopiedFolderWithSessionsBecomesPrivate() throws IOException {
+    void aCopiedFolderWithSessionsBecomesPrivate() throws Exception {
         open(nodes.restart(wrap(new Text()))).submit(bytes("a")).join();
-        Path folder = nodes.folder.resolve("n1");
+        Path folder = nodes.path("n1");
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
 
         nodes.restart(wrap(new Text()));
@@ -247,7 +233,7 @@ class SessionMistakesTest {
     }
 
     @Test
-    void commandsWaitInOrderWithinTheirDeadlineAndTheMemory() throws IOException {
+    void commandsWaitInOrderWithinTheirDeadlineAndTheMemory() throws Exception {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         Session<String> session = open(nodes.restart(wrap(blockedUntil(released))));
         session.submit(bytes("a"));

@@ -1,5 +1,8 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,99 +13,64 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import io.jangada.storage.ForcedMembership;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.NodeFolder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Exported snapshots, in new and running groups, and the recovery of a group. */
 @Timeout(120)
 class SnapshotExportTest {
-    private static final Duration MINUTE = Duration.ofMinutes(1);
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
-    private final Path folder;
     private final List<Lines> lines = new ArrayList<>();
     private final List<RaftNode<String>> nodes = new ArrayList<>();
-
-    SnapshotExportTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
 
     @BeforeEach
     void startGroup() throws IOException {
         start("old");
     }
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(RaftNode::close);
-    }
-
     private Path folderOf(String group, int node) {
-        return folder.resolve(group + node);
-    }
-
-    private static String address(int node) {
-        return "127.0.0.1:" + node;
+        return rig.path(group + node);
     }
 
     /** Starts three nodes with the folders of this group. */
     private void start(String group) throws IOException {
-        nodes.forEach(RaftNode::close);
+        rig.stopAll();
         nodes.clear();
         lines.clear();
-        LocalNetwork network = new LocalNetwork();
+
         for (int self = 1; self <= 3; self++) {
-            startOne(group, self, network);
+            startOne(group, self);
         }
         StableLeader.await(nodes);
     }
 
-    private void startOne(String group, int self, LocalNetwork network) throws IOException {
-        Lines state = new Lines();
-        Jangada<String> node = Jangada.builder(state)
-                .self(NodeId.of(self), address(self))
-                .directory(folderOf(group, self))
-                .requestTimeout(MINUTE)
-                .network(network);
-        for (int peer = 1; peer <= 3; peer++) {
-            if (peer != self) {
-                node.peer(NodeId.of(peer), address(peer));
-            }
-        }
-        lines.add(state);
-        nodes.add(node.start());
-    }
-
-    private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(30, TimeUnit.SECONDS);
-    }
-
-    private static byte[] line(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+    private void startOne(String group, int self) throws IOException {
+        lines.add(new Lines());
+        nodes.add(rig.start(rig.member(self, 3, lines.get(lines.size() - 1)).directory(folderOf(group, self))));
     }
 
     private byte[] exported() throws Exception {
         RaftNode<String> node = nodes.get(0);
-        assertThat(get(node.propose(line("first")))).isEqualTo("1");
-        assertThat(get(node.propose(line("second")))).isEqualTo("2");
+        assertThat(get(node.propose(bytes("first")))).isEqualTo("1");
+        assertThat(get(node.propose(bytes("second")))).isEqualTo("2");
         SnapshotMeta taken = get(node.takeSnapshot());
         try (InputStream snapshot = node.exportSnapshot(taken)) {
             return snapshot.readAllBytes();
@@ -128,7 +96,7 @@ class SnapshotExportTest {
         byte[] snapshot = exported();
         Map<NodeId, MemberInfo> members = new HashMap<>();
         for (int node = 1; node <= 3; node++) {
-            members.put(NodeId.of(node), MemberInfo.at(address(node)));
+            members.put(NodeId.of(node), MemberInfo.at(rig.address(node)));
         }
         for (int node = 1; node <= 3; node++) {
             NodeFolder created = NodeFolder.at(folderOf("new", node));
@@ -140,14 +108,14 @@ class SnapshotExportTest {
                     .isInstanceOf(IOException.class);
         }
         start("new");
-        assertThat(get(nodes.get(2).propose(line("third")))).isEqualTo("3");
+        assertThat(get(nodes.get(2).propose(bytes("third")))).isEqualTo("3");
         requireOnAllNodes("first", "second", "third");
     }
 
     @Test
     void aDamagedSnapshotCreatesNothing() throws Exception {
         byte[] snapshot = exported();
-        NodeFolder created = NodeFolder.at(folder.resolve("damaged"));
+        NodeFolder created = NodeFolder.at(rig.path("damaged"));
         LogIdentity owner = new LogIdentity(new ClusterId(1), NodeId.of(1));
         Membership alone = Membership.ofVoters(NodeId.of(1));
         for (int at : List.of(0, 20, snapshot.length - 1)) {
@@ -161,14 +129,14 @@ class SnapshotExportTest {
                         () -> created.create(owner, alone, new ByteArrayInputStream(snapshot, 0, snapshot.length - 1)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("ends after");
-        assertThat(Files.exists(folder.resolve("damaged"))).isFalse();
+        assertThat(Files.exists(rig.path("damaged"))).isFalse();
     }
 
     @Test
     void aRunningGroupTakesTheStateOfASnapshot() throws Exception {
         byte[] snapshot = exported();
         for (int i = 0; i < 10; i++) {
-            assertThat(get(nodes.get(i % 3).propose(line("later")))).isEqualTo(Integer.toString(i + 3));
+            assertThat(get(nodes.get(i % 3).propose(bytes("later")))).isEqualTo(Integer.toString(i + 3));
         }
         RaftNode<String> leader = leader();
         RaftNode<String> follower =
@@ -178,7 +146,7 @@ class SnapshotExportTest {
         leader.restoreSnapshot(new ByteArrayInputStream(snapshot), MINUTE);
         requireOnAllNodes("first", "second");
         assertThat(leader.status().raft().currentMembership().voters()).hasSize(3);
-        assertThat(get(follower.propose(line("next")))).isEqualTo("3");
+        assertThat(get(follower.propose(bytes("next")))).isEqualTo("3");
         start("old");
         requireOnAllNodes("first", "second", "next");
     }
@@ -191,14 +159,14 @@ class SnapshotExportTest {
         assertThatThrownBy(() -> leader.restoreSnapshot(new ByteArrayInputStream(snapshot), MINUTE))
                 .isInstanceOf(IOException.class);
         assertThat(leader.status().raft().currentMembership().voters()).hasSize(3);
-        assertThat(get(leader.propose(line("third")))).isEqualTo("3");
+        assertThat(get(leader.propose(bytes("third")))).isEqualTo("3");
         requireOnAllNodes("first", "second", "third");
     }
 
     @Test
     void aSurvivorContinuesAloneAfterTheLossOfTheMajority() throws Exception {
         assertThat(exported()).isNotEmpty();
-        nodes.forEach(RaftNode::close);
+        rig.stopAll();
         NodeFolder survivor = NodeFolder.at(folderOf("old", 1));
         ForcedMembership.Survivor before = survivor.describe();
         assertThat(before.owner().node()).isEqualTo(NodeId.of(1));
@@ -209,8 +177,8 @@ class SnapshotExportTest {
         assertThat(survivor.keepOnly(List.of(NodeId.of(1))).lastIndex()).isEqualTo(before.lastIndex() + 1);
         nodes.clear();
         lines.clear();
-        startOne("old", 1, new LocalNetwork());
-        assertThat(get(nodes.get(0).propose(line("third")))).isEqualTo("3");
+        startOne("old", 1);
+        assertThat(get(nodes.get(0).propose(bytes("third")))).isEqualTo("3");
         requireOnAllNodes("first", "second", "third");
     }
 }

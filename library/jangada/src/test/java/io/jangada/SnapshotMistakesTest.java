@@ -1,7 +1,7 @@
 package io.jangada;
 
-import static io.jangada.Nodes.bytes;
-import static io.jangada.Nodes.failure;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +11,7 @@ import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,28 +28,19 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(180)
 class SnapshotMistakesTest {
-    private final Nodes nodes;
-
-    SnapshotMistakesTest(@TempDir Path folder) {
-        nodes = new Nodes(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.close();
-    }
+    @RegisterExtension
+    final Nodes nodes = new Nodes();
 
     private interface Writer extends StateSnapshot {
         @Override
@@ -57,24 +48,24 @@ class SnapshotMistakesTest {
     }
 
     @Test
-    void aFolderSurvivesARestartAndARestoreAndLeavesNoTemporaryFiles() throws IOException {
+    void aFolderSurvivesARestartAndARestoreAndLeavesNoTemporaryFiles() throws Exception {
         RaftNode<String> node = nodes.restart(new Text().inFolders());
         node.propose(bytes("a")).join();
         Path backup = nodes.export(node);
-        Files.createDirectories(nodes.folder.resolve("n1/jangada-state-" + new UUID(1, 2) + ".tmp/of-a-crash"));
+        Files.createDirectories(nodes.path("n1/jangada-state-" + new UUID(1, 2) + ".tmp/of-a-crash"));
         node = nodes.restart(new Text().inFolders());
         assertThat(node.propose(bytes("b")).join()).isEqualTo("ab");
         try (InputStream in = Files.newInputStream(backup)) {
             node.restoreSnapshot(in, Duration.ofMinutes(1));
         }
         assertThat(node.propose(bytes("c")).join()).isEqualTo("ac");
-        nodes.close();
-        assertThat(nodes.folder.resolve("n1")).isDirectoryNotContaining(Files::isDirectory);
+        nodes.stopAll();
+        assertThat(nodes.path("n1")).isDirectoryNotContaining(Files::isDirectory);
     }
 
     @Test
-    void theActionRunsAtOnceInTheDataFolder() throws IOException {
-        Path data = nodes.folder.toRealPath().resolve("n1");
+    void theActionRunsAtOnceInTheDataFolder() throws Exception {
+        Path data = nodes.path("").toRealPath().resolve("n1");
         Text text = new Text();
         text.snapshots = () -> {
             synchronized (text) {
@@ -92,10 +83,10 @@ class SnapshotMistakesTest {
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void aLinkedFolderIsCopiedAndACircularLinkFails() throws IOException {
-        Path live = Files.writeString(nodes.folder.resolve("live"), "old");
+    void aLinkedFolderIsCopiedAndACircularLinkFails() throws Exception {
+        Path live = Files.writeString(nodes.path("live"), "old");
         try (StateSnapshot state =
-                SnapshotFolder.write(folder -> Files.createSymbolicLink(folder.resolve("link"), nodes.folder))) {
+                SnapshotFolder.write(folder -> Files.createSymbolicLink(folder.resolve("link"), nodes.path("")))) {
             assertThat(live).exists();
             Files.writeString(live, "new");
             SnapshotFolder.read(state.files(), folder -> assertThat(folder.resolve("link/live"))
@@ -108,7 +99,7 @@ class SnapshotMistakesTest {
 
     @Test
     void aBackupCannotNameAPathOutsideItsFolder() {
-        Path outside = nodes.folder.resolve("outside");
+        Path outside = nodes.path("outside");
         List<StateFile> files = List.of(StateFile.of("jangada-folder-1", bytes(outside + "/")));
         assertThatThrownBy(() -> SnapshotFolder.read(files, folder -> {})).hasMessageContaining("outside the folder");
         assertThat(outside).doesNotExist();
@@ -192,15 +183,15 @@ class SnapshotMistakesTest {
             node.propose(bytes("b")).join();
             assertThat(log.await("a snapshot has not finished")).contains("SnapshotMistakesTest");
         }
-        nodes.close();
+        nodes.stopAll();
         released.complete(true);
         closed.join();
         assertThat(nodes.restart(new Text()).propose(bytes("c")).join()).isEqualTo("abc");
     }
 
     @Test
-    void aFileThatChangesBeforeItIsCopiedFailsTheSnapshot() throws IOException {
-        Path live = Files.writeString(nodes.folder.resolve("live"), "old");
+    void aFileThatChangesBeforeItIsCopiedFailsTheSnapshot() throws Exception {
+        Path live = Files.writeString(nodes.path("live"), "old");
         StateFile changing = new StateFile() {
             @Override
             public String name() {
@@ -239,7 +230,7 @@ class SnapshotMistakesTest {
     }
 
     @Test
-    void aStateWithoutItsLogNamesTheRemedy() throws IOException {
+    void aStateWithoutItsLogNamesTheRemedy() throws Exception {
         Text stored = new Text() {
             @Override
             public long lastApplied() {
@@ -252,7 +243,7 @@ class SnapshotMistakesTest {
     }
 
     @Test
-    void theProtocolLearnsOfAStoredSnapshotWhoseCloseFails() throws IOException {
+    void theProtocolLearnsOfAStoredSnapshotWhoseCloseFails() throws Exception {
         Text text = new Text();
         text.snapshots = () -> Optional.of(new StateSnapshot() {
             @Override
@@ -275,7 +266,7 @@ class SnapshotMistakesTest {
     private final class OneFile extends Text {
         final CompletableFuture<Boolean> begun = new CompletableFuture<>();
         final CompletableFuture<Boolean> released = new CompletableFuture<>();
-        private final Path file = nodes.folder.resolve("state");
+        private final Path file = nodes.path("state");
         private final boolean live;
 
         OneFile(boolean live) {
@@ -317,7 +308,7 @@ class SnapshotMistakesTest {
 
     @ParameterizedTest
     @CsvSource({"true,false", "true,true", "false,false", "false,true"})
-    void aSnapshotNeverContainsACommandThatRunsDuringFiles(boolean live, boolean underLoad) throws IOException {
+    void aSnapshotNeverContainsACommandThatRunsDuringFiles(boolean live, boolean underLoad) throws Exception {
         OneFile machine = new OneFile(live);
         RaftNode<String> node = nodes.restart(machine);
         node.propose(bytes("a")).join();
@@ -341,15 +332,11 @@ class SnapshotMistakesTest {
     void theBackupOfAnotherGroupIsRestoredWithAWarning() throws Exception {
         RaftNode<String> source = nodes.restart(new Text());
         source.propose(bytes("a")).join();
-        try (RaftHost host = RaftHost.builder()
-                        .self(NodeId.of(1), "h:1")
-                        .network(new LocalNetwork())
-                        .directory(nodes.folder.resolve("host"))
+        try (RaftHost host = nodes.host(1).network(new LocalNetwork())
                         .start();
                 InputStream backup = Files.newInputStream(nodes.export(source));
                 LogLines log = new LogLines("io.jangada")) {
-            RaftNode<String> target = host.group(new GroupId(7), new Text())
-                    .requestTimeout(Duration.ofMinutes(1))
+            RaftNode<String> target = RealRig.group(host, new GroupId(7), new Text())
                     .start();
             target.readBarrier().join();
             target.restoreSnapshot(backup, Duration.ofMinutes(1));

@@ -1,7 +1,7 @@
 package io.jangada;
 
-import static io.jangada.MemberListTest.await;
-import static java.util.Objects.requireNonNull;
+import static io.jangada.rig.Outcomes.await;
+import static io.jangada.rig.Outcomes.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
@@ -11,24 +11,19 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import io.jangada.storage.NodeFolder;
 import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,51 +31,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @Tag("slow")
 class SplitBrainTest {
-    private final Path folder;
-    private final List<String> addresses = FreePorts.addresses(6);
-    private final Deque<AutoCloseable> running = new ArrayDeque<>();
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
+
+    private final List<String> addresses = rig.addresses(6);
     private boolean hosted;
     private String prefix = "n";
-    private @Nullable RaftHost lastHost;
-
-    SplitBrainTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
-
-    @AfterEach
-    void stopAll() throws Exception {
-        while (!running.isEmpty()) {
-            running.removeLast().close();
-        }
-    }
 
     private Jangada<String> builder(int id, int size) throws IOException {
         return builder(id, size, 0);
     }
 
     private Jangada<String> builder(int id, int size, int shift) throws IOException {
-        Path directory = folder.resolve(prefix + id);
-        String address = addresses.get(shift + id - 1);
-        Jangada<String> builder = Jangada.builder(new Lines()).self(id, address).directory(directory);
-        if (hosted) {
-            RaftHost host = RaftHost.builder()
-                    .self(NodeId.of(id), address)
-                    .directory(directory)
-                    .start();
-            running.add(host);
-            lastHost = host;
-            builder = host.group(new GroupId(7), new Lines());
-        }
+        Jangada<String> builder = rig.replica(hosted, id, rig.address(shift + id), prefix + id, new Lines());
         for (int peer = 1; peer <= size; peer++) {
             builder = peer == id ? builder : builder.peer(peer, addresses.get(shift + peer - 1));
         }
         return builder;
-    }
-
-    private RaftNode<String> start(Jangada<String> builder) throws IOException {
-        RaftNode<String> node = builder.requestTimeout(Duration.ofMinutes(1)).start();
-        running.add(node);
-        return node;
     }
 
     private static String write(RaftNode<String> node) throws Exception {
@@ -91,47 +58,47 @@ class SplitBrainTest {
     @ValueSource(booleans = {false, true})
     void aLoneMemberStopsIfItsNewPeersHaveBootstrappedWithoutIt(boolean onHosts) throws Exception {
         hosted = onHosts;
-        write(start(builder(1, 1)));
-        stopAll();
-        RaftNode<String> second = start(builder(2, 3));
-        start(builder(3, 3)).readBarrier().get();
+        write(rig.start(builder(1, 1)));
+        rig.stopAll();
+        RaftNode<String> second = rig.start(builder(2, 3));
+        rig.start(builder(3, 3)).readBarrier().get();
         second.readBarrier().get();
 
-        NodeStatus first = await(start(builder(1, 3)), status -> status.failure() != null);
+        NodeStatus first = await(rig.start(builder(1, 3)), status -> status.failure() != null);
         assertThat(first.failure()).hasMessageContainingAll("split brain", addresses.get(0), addresses.get(2));
         assertThat(second.readBarrier()).succeedsWithin(Duration.ofMinutes(1));
 
-        stopAll();
-        assertThat(write(start(builder(1, 3)))).isEqualTo("2");
+        rig.stopAll();
+        assertThat(write(rig.start(builder(1, 3)))).isEqualTo("2");
     }
 
     @Test
     void aLeaderOnAHostStopsIfTheMembershipsOfTwoGroupsOverlap() throws Exception {
         hosted = true;
-        start(builder(1, 3));
-        start(builder(2, 3)).readBarrier().get();
-        stopAll();
-        start(builder(3, 1).peer(4, addresses.get(3)));
-        start(builder(4, 1).peer(3, addresses.get(2))).readBarrier().get();
+        rig.start(builder(1, 3));
+        rig.start(builder(2, 3)).readBarrier().get();
+        rig.stopAll();
+        rig.start(builder(3, 1).peer(4, addresses.get(3)));
+        rig.start(builder(4, 1).peer(3, addresses.get(2))).readBarrier().get();
         try (LogLines log = new LogLines("io.jangada")) {
-            start(builder(1, 3));
-            start(builder(2, 3));
+            rig.start(builder(1, 3));
+            rig.start(builder(2, 3));
             assertThat(log.await("split brain")).contains(addresses.subList(0, 4));
         }
     }
 
     @Test
     void twoLoneMembersServeUntilBothNameTheOther() throws Exception {
-        write(start(builder(1, 0)));
-        write(start(builder(2, 0)));
-        stopAll();
-        RaftNode<String> second = start(builder(2, 0));
-        RaftNode<String> first = start(builder(1, 2));
+        write(rig.start(builder(1, 0)));
+        write(rig.start(builder(2, 0)));
+        rig.stopAll();
+        RaftNode<String> second = rig.start(builder(2, 0));
+        RaftNode<String> first = rig.start(builder(1, 2));
         assertThat(List.of(write(first), write(second))).containsOnly("2");
 
         second.close();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
-        for (RaftNode<String> node : List.of(first, start(builder(2, 2)))) {
+        for (RaftNode<String> node : List.of(first, rig.start(builder(2, 2)))) {
             node.onStatusChange(status -> Optional.ofNullable(status.failure()).ifPresent(failure::complete));
         }
         assertThat(failure.get()).hasMessageContaining("split brain");
@@ -141,11 +108,11 @@ class SplitBrainTest {
     @ValueSource(booleans = {false, true})
     void aNodeWithAnInitialStateDoesNotFollowAGroupWithout(boolean onHosts) throws Exception {
         hosted = onHosts;
-        PortableSnapshot.write(new Lines().snapshot().orElseThrow(), folder.resolve("backup"));
-        start(builder(1, 3));
-        start(builder(2, 3)).readBarrier().get();
+        PortableSnapshot.write(new Lines().snapshot().orElseThrow(), rig.path("backup"));
+        rig.start(builder(1, 3));
+        rig.start(builder(2, 3)).readBarrier().get();
         try (LogLines log = new LogLines("io.jangada")) {
-            RaftNode<String> third = start(builder(3, 3).initialState(folder.resolve("backup")));
+            RaftNode<String> third = rig.start(builder(3, 3).initialState(rig.path("backup")));
             log.await("different initial states");
             assertThat(third.status().raft().lastIndex()).isEqualTo(1);
         }
@@ -153,34 +120,34 @@ class SplitBrainTest {
 
     @Test
     void aRejectedNodeJoinsWithAnotherFolder() throws Exception {
-        RaftNode<String> first = start(builder(1, 1));
+        RaftNode<String> first = rig.start(builder(1, 1));
         write(first);
-        try (RaftNode<String> wrong = start(builder(2, 2))) {
+        try (RaftNode<String> wrong = rig.start(builder(2, 2))) {
             await(wrong, status -> !status.rejectedBy().isNone());
         }
         MembershipStep add = new MembershipStep.AddVoter(NodeId.of(2), MemberInfo.at(addresses.get(1)));
         CompletableFuture<?> added = first.changeMembership(MembershipChange.of(add), Duration.ofMinutes(1));
         // Lets some heartbeat intervals pass, in which the leader could store the rejected folder.
         Thread.sleep(300);
-        start(builder(2, 0).directory(folder.resolve("new")).join());
+        rig.start(builder(2, 0).directory(rig.path("new")).join());
         assertThat(added).succeedsWithin(Duration.ofMinutes(1));
     }
 
     @Test
     void allMembersMoveToNewAddresses() throws Exception {
-        List<RaftNode<String>> nodes = List.of(start(builder(1, 2)), start(builder(2, 2)));
+        List<RaftNode<String>> nodes = List.of(rig.start(builder(1, 2)), rig.start(builder(2, 2)));
         StableLeader.await(nodes);
         write(nodes.get(0));
-        stopAll();
-        start(builder(2, 2, 3).membersMoved(true));
-        RaftNode<String> first = start(builder(1, 2, 3).membersMoved(true));
+        rig.stopAll();
+        rig.start(builder(2, 2, 3).membersMoved(true));
+        RaftNode<String> first = rig.start(builder(1, 2, 3).membersMoved(true));
         await(first, status -> status.raft().currentMembership().info().values().stream()
                 .allMatch(info -> addresses.indexOf(info.address()) >= 3));
         assertThat(write(first)).isEqualTo("2");
     }
 
     private List<RaftNode<String>> startThree() throws Exception {
-        List<RaftNode<String>> nodes = List.of(start(builder(1, 3)), start(builder(2, 3)), start(builder(3, 3)));
+        List<RaftNode<String>> nodes = List.of(rig.start(builder(1, 3)), rig.start(builder(2, 3)), rig.start(builder(3, 3)));
         for (RaftNode<String> node : nodes) {
             await(node, status -> status.raft().currentMembership().identity() != 0);
         }
@@ -193,18 +160,16 @@ class SplitBrainTest {
     void aLostMajorityYieldsToTheRecoveredGroupWhichThenGrows(boolean onHosts) throws Exception {
         hosted = onHosts;
         startThree();
-        stopAll();
-        NodeFolder.at(folder.resolve(onHosts ? "n1/groups/7" : "n1")).keepOnly(List.of(NodeId.of(1)));
-        RaftNode<String> survivor = start(builder(1, 1));
+        rig.stopAll();
+        NodeFolder.at(rig.path(onHosts ? "n1/groups/7" : "n1")).keepOnly(List.of(NodeId.of(1)));
+        RaftNode<String> survivor = rig.start(builder(1, 1));
         assertThat(write(survivor)).isEqualTo("2");
-        for (RaftNode<String> lost : List.of(start(builder(2, 3)), start(builder(3, 3)))) {
+        for (RaftNode<String> lost : List.of(rig.start(builder(2, 3)), rig.start(builder(3, 3)))) {
             assertThat(await(lost, status -> status.failure() != null).failure())
                     .hasMessageContaining("has recovered the group");
         }
-        RaftNode<String> added = start(builder(4, 0).join());
-        MembershipStep add = new MembershipStep.AddVoter(NodeId.of(4), MemberInfo.at(addresses.get(3)));
-        survivor.changeMembership(MembershipChange.of(add), Duration.ofMinutes(1))
-                .get();
+        RaftNode<String> added = rig.start(builder(4, 0).join());
+        change(survivor, new MembershipStep.AddVoter(NodeId.of(4), rig.info(4)));
         assertThat(write(added)).isEqualTo("3");
     }
 
@@ -213,17 +178,11 @@ class SplitBrainTest {
     void aCopyAtAnotherAddressRejectsRequestsWhileItsOriginalRuns(boolean onHosts) throws Exception {
         hosted = onHosts;
         startThree();
-        stopAll();
-        try (var files = Files.walk(folder.resolve("n3"))) {
-            for (Path file : files.toList()) {
-                Files.copy(
-                        file,
-                        folder.resolve("copy3").resolve(folder.resolve("n3").relativize(file)));
-            }
-        }
+        rig.stopAll();
+        rig.copy("n3", "copy3");
         List<RaftNode<String>> originals = startThree();
         prefix = "copy";
-        RaftNode<String> copy = start(builder(3, 3, 3).membersMoved(true));
+        RaftNode<String> copy = rig.start(builder(3, 3, 3).membersMoved(true));
         await(copy, status -> String.valueOf(status.waitingFor()).contains("is a copy"));
         assertThat(copy.propose(new byte[1]))
                 .failsWithin(Duration.ofMinutes(1))
@@ -236,11 +195,11 @@ class SplitBrainTest {
     void aRestartedHostIsReadyWhenItsGroupsAre() throws Exception {
         hosted = true;
         startThree();
-        stopAll();
-        RaftNode<String> first = start(builder(1, 3));
-        RaftHost host = requireNonNull(lastHost);
+        rig.stopAll();
+        RaftNode<String> first = rig.start(builder(1, 3));
+        RaftHost host = rig.latestHost(1);
         assertThat(host.unreadyGroups()).containsExactly(new GroupId(7));
-        start(builder(2, 3));
+        rig.start(builder(2, 3));
         await(first, NodeStatus::ready);
         assertThat(host.unreadyGroups()).isEmpty();
     }

@@ -1,6 +1,6 @@
 package io.jangada;
 
-import static io.jangada.Nodes.bytes;
+import static io.jangada.rig.Outcomes.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

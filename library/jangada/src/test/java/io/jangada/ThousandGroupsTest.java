@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Transport;
-import io.jangada.core.model.NodeId;
 import io.jangada.node.WorkerPool;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,11 +17,10 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Measures 1,000 groups on three hosts in this JVM, with default settings, real folders and TCP. */
@@ -37,30 +35,18 @@ class ThousandGroupsTest {
 
     private final List<RaftHost> hosts = new ArrayList<>();
     private final List<Transport> transports = new ArrayList<>();
-    private final List<String> addresses;
-    private final Path folder;
 
-    ThousandGroupsTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-        this.addresses = FreePorts.addresses(3);
-    }
-
-    @AfterEach
-    void stop() {
-        hosts.forEach(RaftHost::close);
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
     private RaftHost startHost(int id) throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(id), addresses.get(id - 1))
-                .directory(folder.resolve("host" + id))
+        return rig.start(rig.host(id)
                 .threads(new WorkerPool.Sizes(2, 8, 4))
                 .transport(config -> {
                     Transport transport = TcpTransport.start(config);
                     transports.add(transport);
                     return transport;
-                })
-                .start();
+}));
     }
 
     @Test
@@ -73,7 +59,7 @@ class ThousandGroupsTest {
         }
         for (int group = 1; group <= GROUPS; group++) {
             for (int id = 1; id <= 3; id++) {
-                RaftHostTest.startMember(hosts.get(id - 1), id, addresses, new GroupId(group));
+                startMember(id, new GroupId(group));
             }
         }
         hosts.forEach(ThousandGroupsTest::readAll);
@@ -102,10 +88,14 @@ class ThousandGroupsTest {
         start = System.nanoTime();
         hosts.set(0, startHost(1));
         for (GroupId group : hosts.get(0).groups()) {
-            RaftHostTest.startMember(hosts.get(0), 1, addresses, group);
+            startMember(1, group);
         }
         readAll(hosts.get(0));
         report("s to restart the host", secondsSince(start), 120);
+    }
+
+    private void startMember(int id, GroupId group) throws IOException {
+        rig.withPeers(RealRig.group(rig.latestHost(id), group, new Lines()), id, 3).start();
     }
 
     private static void readAll(RaftHost host) {
@@ -146,7 +136,7 @@ class ThousandGroupsTest {
     }
 
     private long fileBytes() throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(rig.path(""))) {
             return files.mapToLong(file -> file.toFile().length()).sum();
         }
     }

@@ -10,16 +10,14 @@ import io.jangada.api.StateMachineFactory;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.SnapshotFailedException;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.OutputStream;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 final class ThrowingCallbacksTest {
     private static final StateMachine<String> PLAIN = (index, term, command) -> "done";
+
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     interface Thrower {
         <T extends Throwable> void raise() throws T;
@@ -76,11 +77,8 @@ final class ThrowingCallbacksTest {
         }
     }
 
-    private static Jangada<String> alone(StateMachine<String> machine) {
-        return Jangada.builder(machine)
-                .self(1, "n:1")
-                .network(new LocalNetwork())
-                .requestTimeout(Duration.ofMinutes(1));
+    private Jangada<String> alone(StateMachine<String> machine) {
+        return rig.node(1, machine);
     }
 
     @Test
@@ -106,9 +104,9 @@ final class ThrowingCallbacksTest {
     }
 
     @Test
-    void aCommandWhoseCheckFailsFreesNoSpace(@TempDir Path folder) throws Exception {
+    void aCommandWhoseCheckFailsFreesNoSpace() throws Exception {
         try (RaftNode<String> node = alone(new Failing("freesSpace"))
-                .directory(folder)
+
                 .diskReserve(1L << 50)
                 .start()) {
             node.readBarrier().get();
@@ -117,11 +115,8 @@ final class ThrowingCallbacksTest {
     }
 
     @Test
-    void aHostStartsItsOtherGroups(@TempDir Path folder) throws Exception {
-        HostBuilder builder = RaftHost.builder()
-                .self(NodeId.of(1), "n:1")
-                .network(new LocalNetwork())
-                .directory(folder);
+    void aHostStartsItsOtherGroups() throws Exception {
+        HostBuilder builder = rig.host(1);
         try (RaftHost host = builder.start()) {
             for (int id = 1; id <= 2; id++) {
                 host.group(new GroupId(id), PLAIN).start().close();

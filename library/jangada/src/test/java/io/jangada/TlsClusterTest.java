@@ -5,62 +5,44 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
 import io.jangada.ports.TestCertificate;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 class TlsClusterTest {
     private static final TestCertificate AUTHORITY = TestCertificate.authority("Test CA");
 
-    private final Path folder;
-    private final List<String> addresses;
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
+
     private final List<RaftNode<String>> nodes = new ArrayList<>();
     private int written;
-
-    TlsClusterTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-        this.addresses = FreePorts.addresses(3);
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(RaftNode::close);
-    }
 
     private PeerTls tls(int node) throws IOException {
         TestCertificate own = AUTHORITY.issue("node " + (node + 1));
         return PeerTls.ofFiles(
-                Files.writeString(folder.resolve(node + ".crt"), own.certificatePem()),
-                Files.writeString(folder.resolve(node + ".key"), own.keyPem()),
-                Files.writeString(folder.resolve("ca.crt"), AUTHORITY.certificatePem()));
+                Files.writeString(rig.path(node + ".crt"), own.certificatePem()),
+                Files.writeString(rig.path(node + ".key"), own.keyPem()),
+                Files.writeString(rig.path("ca.crt"), AUTHORITY.certificatePem()));
     }
 
     private RaftNode<String> start(int node, @Nullable PeerTls tls) throws IOException {
-        Jangada<String> builder = Jangada.builder(new Lines()).directory(folder.resolve("node" + node));
-        for (int peer = 0; peer < 3; peer++) {
-            NodeId id = NodeId.of(peer + 1);
-            if (peer == node) {
-                builder.self(id, addresses.get(peer));
-            } else {
-                builder.peer(id, addresses.get(peer));
-            }
-        }
-        return (tls == null ? builder : builder.tls(tls)).start();
+        Jangada<String> builder = rig.member(node + 1, 3, new Lines());
+        return rig.start(tls == null ? builder : builder.tls(tls));
     }
 
     /** Makes another node the leader, and restarts this one. */

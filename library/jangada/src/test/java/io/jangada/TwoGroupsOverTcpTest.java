@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.ClusterId;
@@ -12,6 +13,7 @@ import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.WorkerPool;
 import io.jangada.ports.FreePorts;
+import io.jangada.rig.StableLeader;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
@@ -75,7 +77,7 @@ class TwoGroupsOverTcpTest {
             RaftConfig raft = RaftConfig.of(id, Membership.ofVoters(addresses.keySet()));
             LocalNode.Ports ports = new LocalNode.Ports(log, snapshots, transport, Clock.SYSTEM);
             Lines machine = new Lines();
-            NodeConfig config = NodeConfig.of(raft).withGroup(group);
+            NodeConfig config = NodeConfig.of(raft).withGroup(group).withRequestTimeout(MINUTE);
             nodes.put(
                     group,
                     LocalNode.assemble(config, ports, machine, id.value() * 31 + group.value())

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,49 +11,29 @@ import io.jangada.api.Witness;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two full members and a witness, with files and sockets. */
 @Timeout(120)
 class WitnessClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
-    private final Path folder;
-    private final List<String> addresses = FreePorts.addresses(3);
-    private final List<RaftNode<?>> started = new ArrayList<>();
-
-    WitnessClusterTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
     private <R> RaftNode<R> start(int id, StateMachine<R> machine) throws IOException {
-        RaftNode<R> node = Jangada.builder(machine)
-                .self(NodeId.of(id), addresses.get(id - 1))
-                .membership(Membership.ofVoters(Map.of(
-                        NodeId.of(1), MemberInfo.at(addresses.get(0)),
-                        NodeId.of(2), MemberInfo.at(addresses.get(1)),
-                        NodeId.of(3), MemberInfo.witnessAt(addresses.get(2)))))
-                .directory(folder.resolve("node" + id))
-                .requestTimeout(PATIENCE)
-                .start();
-        started.add(node);
-        return node;
+        return rig.start(rig.node(id, machine).membership(Membership.ofVoters(Map.of(
+                NodeId.of(1), rig.info(1), NodeId.of(2), rig.info(2), NodeId.of(3), MemberInfo.witnessAt(rig.address(3))))));
     }
 
     private RaftNode<SessionReply<String>> startFull(int id) throws IOException {
@@ -62,15 +43,10 @@ class WitnessClusterTest {
     }
 
     private static String append(RaftNode<SessionReply<String>> node) throws Exception {
-        return Session.open(node, SessionOptions.DEFAULT.withDeadline(PATIENCE))
+        return Session.open(node, SessionOptions.DEFAULT.withDeadline(MINUTE))
                 .get()
                 .submit(new byte[] {'a'})
                 .get();
-    }
-
-    @AfterEach
-    void stop() {
-        started.forEach(RaftNode::close);
     }
 
     @Test

@@ -1,23 +1,24 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.AddressedGroup.awaitReady;
-import static io.jangada.contract.AddressedGroup.machine;
+import static io.jangada.contract.MovedMemberTest.awaitReady;
+import static io.jangada.contract.MovedMemberTest.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.jangada.Jangada;
-import io.jangada.LocalNetwork;
 import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,13 +36,8 @@ class AddressSpellingTest {
     private static final List<String> LONG =
             List.of("[FD00:0:0:0:0:0:0:0002]:7000", "[fd00:0:0:0:0:0:0:0010]:7000", "[fd00:0:0:0:0:0:0:0003]:7000");
 
-    private final AddressedGroup group = new AddressedGroup();
-    private final LocalNetwork network = new LocalNetwork();
-
-    @AfterEach
-    void stop() throws Exception {
-        group.stopAll();
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     @ParameterizedTest
     @CsvSource({
@@ -94,14 +90,12 @@ class AddressSpellingTest {
         List<String> member = addresses.subList(0, 1);
         MemberList list = MemberList.of(member).self(addresses.get(1));
         assertThat(list.findSelfAmong(member)).contains(member.get(0));
-        group.start(Jangada.builder(machine()).self(1, member.get(0)).inMemory());
+        rig.start(Jangada.builder(machine()).self(1, member.get(0)).inMemory());
         assertThat(list.findSelfAmong(member)).isEmpty();
     }
 
     private RaftNode<Long> startListed(List<String> list, String self, Path folder) throws IOException {
-        return group.start(Jangada.builder(machine())
-                .members(MemberList.of(list).self(self))
-                .network(network)
+        return rig.start(rig.connect(Jangada.builder(machine())).members(MemberList.of(list).self(self))
                 .directory(folder));
     }
 
@@ -138,9 +132,8 @@ class AddressSpellingTest {
     }
 
     private RaftNode<Long> startWithId(int id, List<String> addresses, Path folder) throws IOException {
-        return group.start(AddressedGroup.withIds(Jangada.builder(machine()), id, addresses)
-                .self(id, addresses.get(id - 1))
-                .network(network)
-                .directory(folder.resolve("n" + id)));
+        Jangada<Long> builder = rig.connect(Jangada.builder(machine())).self(id, addresses.get(id - 1));
+        IntStream.rangeClosed(1, addresses.size()).filter(peer -> peer != id).forEach(peer -> builder.peer(peer, addresses.get(peer - 1)));
+        return rig.start(builder.directory(folder.resolve("n" + id)));
     }
 }

@@ -1,12 +1,11 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.backUp;
-import static io.jangada.contract.Outcomes.change;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.restore;
-import static io.jangada.contract.Outcomes.until;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.backUp;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.restore;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -136,7 +135,7 @@ final class BackupsContractTest {
         first.takeSnapshot().get();
         propose(first, "b");
         RaftNode<String> added = nodes.joining(2, new WordList());
-        change(first, new MembershipStep.AddVoter(NodeId.of(2), info(2)));
+        change(first, new MembershipStep.AddVoter(NodeId.of(2), nodes.info(2)));
         assertThat(nodes.read(added)).isEqualTo("a b");
         assertThat(nodes.state(added).applied).doesNotContain("a");
     }

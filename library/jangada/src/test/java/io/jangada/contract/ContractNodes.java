@@ -1,41 +1,29 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.Outcomes.MINUTE;
+import static io.jangada.rig.StableLeader.PATIENT;
+import static io.jangada.rig.StableLeader.QUICK;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
-import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
-import io.jangada.core.config.Timing;
-import io.jangada.core.model.MemberInfo;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Starts the nodes of a test in memory and without ports, and closes them after it. Once a group has a leader, its
+ * Starts the nodes of a test in memory and without ports. Once a group has a leader, its
  * election timeouts are so long that a busy machine causes no election.
  */
-final class ContractNodes implements AfterEachCallback {
-    static final Timing QUICK = Timing.ofMillis(50, 200, 400);
-    static final Timing PATIENT = Timing.ofMillis(50, 30_000, 45_000);
-    private static final Timing SHORTEST = Timing.ofMillis(50, 100, 150);
-
-    private final LocalNetwork network = new LocalNetwork();
-    private final List<RaftNode<?>> started = new ArrayList<>();
+final class ContractNodes extends RealRig {
     private final IdentityHashMap<RaftNode<?>, WordList> states = new IdentityHashMap<>();
     private @Nullable CuttableNetwork cuttable;
     private @Nullable Path folder;
@@ -47,12 +35,13 @@ final class ContractNodes implements AfterEachCallback {
         }
     }
 
-    static String address(long id) {
-        return "127.0.0.1:" + (10_000 + id);
-    }
+    ContractNodes() {
+        super(new LocalNetwork());
+        }
 
-    static MemberInfo info(long id) {
-        return MemberInfo.at(address(id));
+    @Override
+    public String address(long id) {
+        return "127.0.0.1:" + (10_000 + id);
     }
 
     /** Connects the nodes that start later by this network. */
@@ -69,15 +58,9 @@ final class ContractNodes implements AfterEachCallback {
     /** Returns a builder without peers. */
     <R> Jangada<R> builder(long id, StateMachine<R> state) {
         Jangada<R> builder =
-                Jangada.builder(state).self(id, address(id)).timing(PATIENT).requestTimeout(MINUTE);
+                node(id, state).timing(PATIENT);
         builder = folder == null ? builder.inMemory() : builder.directory(folder.resolve(Long.toString(id)));
-        return cuttable == null ? builder.network(network) : builder.transport(cuttable);
-    }
-
-    <R> RaftNode<R> start(Jangada<R> builder) throws IOException {
-        RaftNode<R> node = builder.start();
-        started.add(node);
-        return node;
+        return cuttable == null ? builder : builder.transport(cuttable);
     }
 
     <R> RaftNode<R> start(long id, StateMachine<R> state, UnaryOperator<Jangada<R>> settings) throws IOException {
@@ -105,11 +88,8 @@ final class ContractNodes implements AfterEachCallback {
     }
 
     /** Starts or restarts one of the first members 1, 2 and 3. */
-    <R> RaftNode<R> member(long id, StateMachine<R> state, UnaryOperator<Jangada<R>> settings) throws IOException {
-        return start(id, state, builder -> {
-            LongStream.of(1, 2, 3).filter(peer -> peer != id).forEach(peer -> builder.peer(peer, address(peer)));
-            return settings.apply(builder);
-        });
+    <R> RaftNode<R> startMember(long id, StateMachine<R> state, UnaryOperator<Jangada<R>> settings) throws IOException {
+        return start(id, state, builder -> settings.apply(withPeers(builder, id, 3)));
     }
 
     Trio<String> trio() throws Exception {
@@ -123,35 +103,11 @@ final class ContractNodes implements AfterEachCallback {
     <R> Trio<R> trio(IntFunction<StateMachine<R>> machines, UnaryOperator<Jangada<R>> settings) throws Exception {
         List<RaftNode<R>> nodes = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            nodes.add(member(id, machines.apply(id), builder -> settings.apply(builder.timing(QUICK))));
+            nodes.add(startMember(id, machines.apply(id), builder -> settings.apply(builder.timing(QUICK))));
         }
-        RaftNode<R> leader = stableLeader(nodes);
+        RaftNode<R> leader = StableLeader.await(nodes);
         nodes.remove(leader);
         return new Trio<>(leader, nodes.get(0), nodes.get(1));
-    }
-
-    /** Lets these nodes elect a leader among them, which then stays. */
-    static <R> RaftNode<R> elect(List<RaftNode<R>> nodes) throws Exception {
-        nodes.forEach(node -> node.reconfigure(settings -> settings.withTiming(QUICK)));
-        return stableLeader(nodes);
-    }
-
-    /** Raises the timeouts. If an election has ended the term meanwhile, lowers them again for the next one. */
-    private static <R> RaftNode<R> stableLeader(List<RaftNode<R>> nodes) throws Exception {
-        for (RaftNode<R> node : nodes) {
-            node.readBarrier().get();
-        }
-        nodes.forEach(node -> node.reconfigure(settings -> settings.withTiming(PATIENT)));
-        try {
-            for (RaftNode<R> node : nodes) {
-                node.readBarrier().get(5, TimeUnit.SECONDS);
-            }
-        } catch (TimeoutException noLeader) {
-            return elect(nodes);
-        }
-        Optional<RaftNode<R>> leader =
-                nodes.stream().filter(node -> node.status().raft().leads()).findAny();
-        return leader.isPresent() ? leader.get() : elect(nodes);
     }
 
     WordList state(RaftNode<?> node) {
@@ -161,18 +117,5 @@ final class ContractNodes implements AfterEachCallback {
     /** Returns the words of a node by a linearizable read. */
     String read(RaftNode<?> node) throws Exception {
         return node.read(state(node)::text).get();
-    }
-
-    /** A closing leader can wait one election timeout for a successor, so it gets a short one and closes last. */
-    @Override
-    public void afterEach(ExtensionContext context) {
-        started.stream().filter(node -> !node.status().raft().leads()).forEach(RaftNode::close);
-        for (RaftNode<?> node : started) {
-            if (node.status().health() == NodeStatus.Health.RUNNING
-                    && node.settings().timing().equals(PATIENT)) {
-                node.reconfigure(settings -> settings.withTiming(SHORTEST));
-            }
-            node.close();
-        }
     }
 }

@@ -1,10 +1,9 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.elect;
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.change;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.StableLeader.elect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
@@ -52,7 +51,7 @@ final class CustomPartsContractTest {
 
         next.takeSnapshot().get();
         RaftNode<String> added = nodes.joining(4, new WordList());
-        change(group.leader(), new MembershipStep.AddLearner(NodeId.of(4), info(4)));
+        change(group.leader(), new MembershipStep.AddLearner(NodeId.of(4), nodes.info(4)));
         assertThat(propose(added, "c")).isEqualTo("a b c");
     }
 }

@@ -1,6 +1,6 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.Outcomes.idOf;
+import static io.jangada.rig.Outcomes.idOf;
 
 import io.jangada.TransportFactory;
 import io.jangada.api.GroupId;

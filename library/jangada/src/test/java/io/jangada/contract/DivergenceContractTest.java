@@ -1,11 +1,11 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.idOf;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.until;
-import static io.jangada.contract.Outcomes.untilFailed;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.idOf;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.until;
+import static io.jangada.rig.Outcomes.untilFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -93,7 +93,7 @@ final class DivergenceContractTest {
         assertThat(folder.resolve(wrong.value() + "/OUTVOTED")).exists();
         assertThat(propose(group.leader(), "a")).isEqualTo("same a");
 
-        RaftNode<String> corrected = nodes.member(wrong.value(), new Digested(), builder -> builder);
+        RaftNode<String> corrected = nodes.startMember(wrong.value(), new Digested(), builder -> builder);
         until(() -> corrected.status().ready());
         assertThat(nodes.read(corrected)).isEqualTo("same a");
     }

@@ -1,15 +1,14 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.QUICK;
-import static io.jangada.contract.ContractNodes.elect;
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.MOMENT;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.idOf;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.until;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.MOMENT;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.idOf;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.until;
+import static io.jangada.rig.StableLeader.QUICK;
+import static io.jangada.rig.StableLeader.elect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;
@@ -66,7 +65,7 @@ final class FailoverContractTest {
         CuttableNetwork network = nodes.use(new CuttableNetwork());
         Trio<String> group = nodes.trio();
         network.isolate(group.leader());
-        MembershipChange add = MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(4), info(4)));
+        MembershipChange add = MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(4), nodes.info(4)));
         CompletableFuture<MembershipAt> change = group.follower().changeMembership(add, MINUTE);
         for (RaftNode<String> node : List.of(group.follower(), group.third())) {
             node.reconfigure(settings -> settings.withTiming(QUICK));
@@ -99,7 +98,7 @@ final class FailoverContractTest {
         group.leader().close();
         RaftNode<String> next = elect(List.of(group.follower(), group.third()));
         propose(next, "b");
-        RaftNode<String> restarted = nodes.member(idOf(group.leader()).value(), new WordList(), builder -> builder);
+        RaftNode<String> restarted = nodes.startMember(idOf(group.leader()).value(), new WordList(), builder -> builder);
         assertThat(nodes.read(restarted)).isEqualTo("a b");
         assertThat(restarted.status().raft().leader()).isEqualTo(idOf(next));
         assertThat(restarted.status().raft().term()).isGreaterThan(term);
@@ -120,12 +119,12 @@ final class FailoverContractTest {
 
     @Test
     void aCommandThatFindsNoLeaderHasNoEffect() throws Exception {
-        RaftNode<String> first = nodes.member(1, new WordList(), builder -> builder.timing(QUICK));
+        RaftNode<String> first = nodes.startMember(1, new WordList(), builder -> builder.timing(QUICK));
         assertThat(failure(NotLeaderException.class, first.propose(bytes("a"), MOMENT))
                         .safeToRetry())
                 .isTrue();
-        nodes.member(2, new WordList(), builder -> builder.timing(QUICK));
-        nodes.member(3, new WordList(), builder -> builder.timing(QUICK));
+        nodes.startMember(2, new WordList(), builder -> builder.timing(QUICK));
+        nodes.startMember(3, new WordList(), builder -> builder.timing(QUICK));
         assertThat(propose(first, "b")).isEqualTo("b");
     }
 }

@@ -1,12 +1,12 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.MOMENT;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.setRequestTimeout;
-import static io.jangada.contract.Outcomes.until;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.MOMENT;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.setRequestTimeout;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,20 +1,15 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.QUICK;
-import static io.jangada.contract.ContractNodes.address;
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.MOMENT;
-import static io.jangada.contract.Outcomes.change;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.until;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MOMENT;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.until;
+import static io.jangada.rig.StableLeader.QUICK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.Jangada;
-import io.jangada.LocalNetwork;
 import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.api.Witness;
@@ -22,11 +17,11 @@ import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.Outcomes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,17 +34,10 @@ final class FirstMembersContractTest {
     @RegisterExtension
     final ContractNodes nodes = new ContractNodes();
 
-    private static final List<String> LIST = List.of(address(1), address(2), address(3));
-
-    private final LocalNetwork network = new LocalNetwork();
+    private final MemberList list = MemberList.of(nodes.addresses(3));
 
     private RaftNode<String> listed(int position, Path folder) throws IOException {
-        return nodes.start(Jangada.builder(new WordList())
-                .members(MemberList.of(LIST).self(address(position)))
-                .directory(folder.resolve("instance" + position))
-                .network(network)
-                .timing(QUICK)
-                .requestTimeout(MINUTE));
+        return nodes.start(nodes.listed(position, list, new WordList()).directory(folder.resolve("instance" + position)).timing(QUICK));
     }
 
     @Test
@@ -60,7 +48,7 @@ final class FirstMembersContractTest {
                         .safeToRetry())
                 .isTrue();
         assertThat(first.status().ready()).isFalse();
-        until(() -> String.valueOf(first.status().waitingFor()).contains(address(2)));
+        until(() -> String.valueOf(first.status().waitingFor()).contains(nodes.address(2)));
         RaftNode<String> second = listed(2, folder);
         List<RaftNode<String>> all = List.of(first, second, third);
         until(() -> all.stream().allMatch(node -> node.status().ready()));
@@ -78,35 +66,32 @@ final class FirstMembersContractTest {
     @Test
     void aListHasAtMost32Addresses() {
         List<String> addresses =
-                LongStream.rangeClosed(1, 33).mapToObj(ContractNodes::address).toList();
+                nodes.addresses(33);
         assertThat(MemberList.of(addresses.subList(0, 32)).addresses()).hasSize(32);
         assertThatThrownBy(() -> MemberList.of(addresses)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void aWitnessTakesNoList(@TempDir Path folder) {
-        assertThatThrownBy(() -> nodes.start(Jangada.builder(new Witness<String>())
-                        .members(MemberList.of(LIST).self(address(1)))
-                        .directory(folder)
-                        .network(network)))
+    void aWitnessTakesNoList() {
+        assertThatThrownBy(() -> nodes.start(nodes.listed(1, list, new Witness<String>())))
                 .hasMessageContaining("itness");
     }
 
     @Test
     void aMajorityOfMembersWithIdsHoldsTheFirstElection() throws Exception {
-        RaftNode<String> first = nodes.member(1, new WordList(), builder -> builder.timing(QUICK));
-        nodes.member(2, new WordList(), builder -> builder.timing(QUICK));
+        RaftNode<String> first = nodes.startMember(1, new WordList(), builder -> builder.timing(QUICK));
+        nodes.startMember(2, new WordList(), builder -> builder.timing(QUICK));
         assertThat(propose(first, "a")).isEqualTo("a");
-        assertThat(nodes.read(nodes.member(3, new WordList(), builder -> builder.timing(QUICK))))
+        assertThat(nodes.read(nodes.startMember(3, new WordList(), builder -> builder.timing(QUICK))))
                 .isEqualTo("a");
     }
 
     @Test
     void aNodeIsReadyOnlyWhileItHasALeaderAndAfterItHasCaughtUp() throws Exception {
         CuttableNetwork cuttable = nodes.use(new CuttableNetwork());
-        RaftNode<String> first = nodes.member(1, new WordList(), builder -> builder.timing(QUICK));
-        RaftNode<String> second = nodes.member(2, new WordList(), builder -> builder.timing(QUICK));
-        RaftNode<String> third = nodes.member(3, new WordList(), builder -> builder.timing(QUICK));
+        RaftNode<String> first = nodes.startMember(1, new WordList(), builder -> builder.timing(QUICK));
+        RaftNode<String> second = nodes.startMember(2, new WordList(), builder -> builder.timing(QUICK));
+        RaftNode<String> third = nodes.startMember(3, new WordList(), builder -> builder.timing(QUICK));
         until(() ->
                 Stream.of(first, second, third).allMatch(node -> node.status().ready()));
         cuttable.isolate(first);
@@ -128,7 +113,7 @@ final class FirstMembersContractTest {
         RaftNode<String> restarted = nodes.start(4, new WordList(), builder -> builder);
         failure(NotLeaderException.class, restarted.propose(bytes("early"), MOMENT));
         assertThat(restarted.status().ready()).isFalse();
-        change(nodes.single(new WordList()), new MembershipStep.AddVoter(NodeId.of(4), info(4)));
+        change(nodes.single(new WordList()), new MembershipStep.AddVoter(NodeId.of(4), nodes.info(4)));
         assertThat(propose(restarted, "a")).isEqualTo("a");
     }
 }

@@ -1,13 +1,13 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.elect;
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.backUp;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.idOf;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.restore;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.backUp;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.idOf;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.restore;
+import static io.jangada.rig.StableLeader.elect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.Leadership;

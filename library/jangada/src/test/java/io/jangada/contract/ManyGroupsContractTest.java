@@ -1,16 +1,14 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.PATIENT;
-import static io.jangada.contract.ContractNodes.QUICK;
-import static io.jangada.contract.ContractNodes.address;
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.change;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.until;
-import static io.jangada.contract.Outcomes.untilFailed;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.until;
+import static io.jangada.rig.Outcomes.untilFailed;
+import static io.jangada.rig.StableLeader.PATIENT;
+import static io.jangada.rig.StableLeader.QUICK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
@@ -28,6 +26,7 @@ import io.jangada.api.error.NodeFailedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.Closeable;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +36,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The promises of {@code docs/library/many-groups.md}, and those of {@code settings.md} for hosts. */
@@ -45,14 +45,11 @@ final class ManyGroupsContractTest {
     private static final GroupId GROUP = new GroupId(0x2a);
     private static final GroupId OTHER = new GroupId(7);
 
-    private final LocalNetwork network = new LocalNetwork();
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     private HostBuilder host(long id) {
-        return RaftHost.builder()
-                .self(NodeId.of(id), address(id))
-                .network(network)
-                .timing(PATIENT)
-                .spreadLeaders(false);
+        return rig.host(id).timing(PATIENT).spreadLeaders(false);
     }
 
     @Test
@@ -68,8 +65,8 @@ final class ManyGroupsContractTest {
             List<UnaryOperator<Jangada<String>>> ofTheHost = List.of(
                     group -> group.timing(QUICK),
                     group -> group.cluster(new ClusterId(2)),
-                    group -> group.listen(address(1)),
-                    group -> group.network(network),
+                    group -> group.listen(rig.address(1)),
+                    group -> group.network(new LocalNetwork()),
                     group -> group.executor(Runnable::run),
                     Jangada::inMemory);
             for (UnaryOperator<Jangada<String>> setting : ofTheHost) {
@@ -151,7 +148,7 @@ final class ManyGroupsContractTest {
                     .join()
                     .requestTimeout(MINUTE)
                     .start();
-            change(leaving, new MembershipStep.Replace(NodeId.of(2), info(2), NodeId.of(1)));
+            change(leaving, new MembershipStep.Replace(NodeId.of(2), rig.info(2), NodeId.of(1)));
             arriving.readBarrier().get();
             assertThat(arriving.status().raft().currentMembership().members()).containsExactly(NodeId.of(2));
             old.remove(GROUP);
@@ -169,9 +166,9 @@ final class ManyGroupsContractTest {
             for (GroupId id : List.of(GROUP, OTHER)) {
                 moved.add(other.group(id, new WordList()).join().start());
                 RaftNode<String> first =
-                        drained.group(id, new WordList()).requestTimeout(MINUTE).start();
+                        RealRig.group(drained, id, new WordList()).start();
                 first.readBarrier().get();
-                change(first, new MembershipStep.AddVoter(NodeId.of(2), info(2)));
+                change(first, new MembershipStep.AddVoter(NodeId.of(2), rig.info(2)));
             }
             assertThat(drained.drain().get()).isEmpty();
             assertThat(drained.isDraining()).isTrue();

@@ -1,15 +1,13 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.QUICK;
-import static io.jangada.contract.ContractNodes.address;
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.change;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.idOf;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.until;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.idOf;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.until;
+import static io.jangada.rig.StableLeader.QUICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.NodeStatus;
@@ -43,7 +41,7 @@ final class MembershipContractTest {
         Trio<String> group = nodes.trio();
         propose(group.leader(), "a");
         RaftNode<String> added = nodes.joining(4, new WordList());
-        Membership changed = change(group.follower(), new MembershipStep.Replace(FOUR, info(4), idOf(group.leader())))
+        Membership changed = change(group.follower(), new MembershipStep.Replace(FOUR, nodes.info(4), idOf(group.leader())))
                 .membership();
         assertThat(changed.voters()).containsExactlyInAnyOrder(idOf(group.follower()), idOf(group.third()), FOUR);
         assertThat(changed.learners()).isEmpty();
@@ -59,7 +57,7 @@ final class MembershipContractTest {
     void aLearnerServesRequestsAndCanBePromotedAndDemoted() throws Exception {
         RaftNode<String> first = nodes.single(new WordList());
         RaftNode<String> learner = nodes.joining(4, new WordList());
-        assertThat(change(first, new MembershipStep.AddLearner(FOUR, info(4)))
+        assertThat(change(first, new MembershipStep.AddLearner(FOUR, nodes.info(4)))
                         .membership()
                         .learners())
                 .containsExactly(FOUR);
@@ -76,11 +74,11 @@ final class MembershipContractTest {
     @Test
     void theStepsOfAChangeTakeEffectTogetherOrNotAtAll() throws Exception {
         RaftNode<String> node = nodes.single(new WordList());
-        MembershipStep add = new MembershipStep.AddLearner(FOUR, info(4));
+        MembershipStep add = new MembershipStep.AddLearner(FOUR, nodes.info(4));
         MembershipChange wrong = MembershipChange.of(add, new MembershipStep.Remove(NodeId.of(9)));
         failure(ChangeRefusedException.class, node.changeMembership(wrong, MINUTE));
         assertThat(node.status().raft().currentMembership().members()).containsExactly(NodeId.of(1));
-        assertThat(change(node, add, new MembershipStep.AddLearner(NodeId.of(5), info(5)))
+        assertThat(change(node, add, new MembershipStep.AddLearner(NodeId.of(5), nodes.info(5)))
                         .membership()
                         .learners())
                 .containsExactlyInAnyOrder(FOUR, NodeId.of(5));
@@ -89,12 +87,12 @@ final class MembershipContractTest {
     @Test
     void aChangeWithIfAtIsRefusedAfterAnotherChange() throws Exception {
         RaftNode<String> node = nodes.single(new WordList());
-        long index = change(node, new MembershipStep.AddLearner(FOUR, info(4))).index();
+        long index = change(node, new MembershipStep.AddLearner(FOUR, nodes.info(4))).index();
         assertThat(node.status().raft().membership().index()).isEqualTo(index);
         MembershipChange remove =
                 MembershipChange.of(new MembershipStep.Remove(FOUR)).ifAt(index);
         node.changeMembership(remove, MINUTE).get();
-        change(node, new MembershipStep.AddLearner(FOUR, info(4)));
+        change(node, new MembershipStep.AddLearner(FOUR, nodes.info(4)));
         assertThat(failure(ChangeRefusedException.class, node.changeMembership(remove, MINUTE))
                         .reason())
                 .isEqualTo(ChangeRefusal.INDEX_MISMATCH);
@@ -117,7 +115,7 @@ final class MembershipContractTest {
     void aVoterWithAHigherPriorityGetsTheLeadership() throws Exception {
         RaftNode<String> first = nodes.single(new WordList());
         RaftNode<String> preferred = nodes.joining(4, new WordList());
-        change(first, new MembershipStep.AddVoter(FOUR, new MemberInfo(address(4), info(4).priority() + 1, 0)));
+        change(first, new MembershipStep.AddVoter(FOUR, new MemberInfo(nodes.address(4), nodes.info(4).priority() + 1, 0)));
         // A leader waits for some election timeouts before it yields.
         List.of(first, preferred).forEach(node -> node.reconfigure(settings -> settings.withTiming(QUICK)));
         until(() -> preferred.status().raft().leads());
@@ -129,16 +127,16 @@ final class MembershipContractTest {
         RaftNode<String> first = nodes.single(new WordList());
         RaftNode<String> second = nodes.joining(2, new WordList());
         RaftNode<String> witness = nodes.joining(4, new Witness<String>());
-        change(first, new MembershipStep.AddVoter(NodeId.of(2), info(2)));
-        change(first, new MembershipStep.AddVoter(FOUR, MemberInfo.witnessAt(address(4))));
+        change(first, new MembershipStep.AddVoter(NodeId.of(2), nodes.info(2)));
+        change(first, new MembershipStep.AddVoter(FOUR, MemberInfo.witnessAt(nodes.address(4))));
         failure(RaftException.class, witness.propose(bytes("a")));
         failure(RaftException.class, witness.read(() -> 1));
-        MembershipChange full = MembershipChange.of(new MembershipStep.Describe(FOUR, info(4)));
+        MembershipChange full = MembershipChange.of(new MembershipStep.Describe(FOUR, nodes.info(4)));
         assertThat(failure(ChangeRefusedException.class, first.changeMembership(full, MINUTE))
                         .reason())
                 .isEqualTo(ChangeRefusal.WITNESS_IS_PERMANENT);
         MembershipChange another =
-                MembershipChange.of(new MembershipStep.AddVoter(NodeId.of(5), MemberInfo.witnessAt(address(5))));
+                MembershipChange.of(new MembershipStep.AddVoter(NodeId.of(5), MemberInfo.witnessAt(nodes.address(5))));
         assertThat(failure(ChangeRefusedException.class, first.changeMembership(another, MINUTE))
                         .reason())
                 .isEqualTo(ChangeRefusal.TOO_MANY_WITNESSES);

@@ -1,12 +1,11 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.change;
-import static io.jangada.contract.Outcomes.idOf;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.until;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.idOf;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.MetricsListener;
@@ -70,7 +69,7 @@ final class ObservingContractTest {
         List<NodeEvent> all = new CopyOnWriteArrayList<>();
         Observation observation = node.observe(NodeEvent.SnapshotTaken.class, snapshots::add);
         node.observe(NodeEvent.class, all::add);
-        MembershipAt changed = change(node, new MembershipStep.AddLearner(NodeId.of(2), info(2)));
+        MembershipAt changed = change(node, new MembershipStep.AddLearner(NodeId.of(2), nodes.info(2)));
         SnapshotMeta first = node.takeSnapshot().get();
         assertThat(snapshots.take().snapshot()).isEqualTo(first);
         observation.close();

@@ -1,11 +1,11 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.QUICK;
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.idOf;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.idOf;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.StableLeader.QUICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;
@@ -58,10 +58,10 @@ final class ProposalsContractTest {
 
     @Test
     void aNodeHoldsACommandUntilItHasALeader() throws Exception {
-        RaftNode<String> first = nodes.member(1, new WordList(), builder -> builder.timing(QUICK));
+        RaftNode<String> first = nodes.startMember(1, new WordList(), builder -> builder.timing(QUICK));
         CompletableFuture<String> held = first.propose(bytes("a"));
-        nodes.member(2, new WordList(), builder -> builder.timing(QUICK));
-        nodes.member(3, new WordList(), builder -> builder.timing(QUICK));
+        nodes.startMember(2, new WordList(), builder -> builder.timing(QUICK));
+        nodes.startMember(3, new WordList(), builder -> builder.timing(QUICK));
         assertThat(held.get()).isEqualTo("a");
     }
 

@@ -1,10 +1,10 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.elect;
-import static io.jangada.contract.Outcomes.MOMENT;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.setRequestTimeout;
+import static io.jangada.rig.Outcomes.MOMENT;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.setRequestTimeout;
+import static io.jangada.rig.StableLeader.elect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;
@@ -87,7 +87,7 @@ final class ReadsContractTest {
 
     @Test
     void aLocalReadWorksBeforeTheFirstElection() throws Exception {
-        RaftNode<String> alone = nodes.member(1, new WordList(), builder -> builder);
+        RaftNode<String> alone = nodes.startMember(1, new WordList(), builder -> builder);
         assertThat(alone.read(ReadLevel.LOCAL, nodes.state(alone)::text).get()).isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.contract;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 
 import ch.qos.logback.classic.Level;
@@ -14,29 +15,25 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.helpers.MessageFormatter;
 
 /** Three members and their log lines. Their ids are unique in the process, because tests run concurrently. */
-final class ReadyGroup implements AutoCloseable {
+final class ReadyGroup extends RealRig {
     static final Timing TIMING = Timing.ofMillis(30, 150, 300);
     private static final AtomicLong IDS = new AtomicLong(0x7ead000);
 
-    final LocalNetwork network = new LocalNetwork();
     private final long base = IDS.addAndGet(16);
-    private final Path folder;
     private final Map<Integer, RaftNode<String>> nodes = new TreeMap<>();
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private final LoggerContext context;
@@ -54,8 +51,8 @@ final class ReadyGroup implements AutoCloseable {
         }
     };
 
-    ReadyGroup(Path folder) {
-        this.folder = folder;
+    ReadyGroup() {
+        super(new LocalNetwork());
         // SLF4J returns substitutes while another thread initializes it.
         while (!(LoggerFactory.getLogger("io.jangada") instanceof Logger)) {
             Thread.onSpinWait();
@@ -63,12 +60,6 @@ final class ReadyGroup implements AutoCloseable {
         context = ((Logger) LoggerFactory.getLogger("io.jangada")).getLoggerContext();
         recorder.start();
         context.addTurboFilter(recorder);
-    }
-
-    static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(5);
-        }
     }
 
     NodeId id(int member) {
@@ -81,19 +72,13 @@ final class ReadyGroup implements AutoCloseable {
 
     RaftNode<String> restart(int member, StateMachine<String> machine, String skipEntries) throws IOException {
         stop(member);
-        Jangada<String> builder = Jangada.builder(machine)
-                .network(network)
-                .self(id(member).value(), "n" + member + ":1")
-                .directory(folder.resolve("n" + member))
-                .timing(TIMING)
-                .requestTimeout(Duration.ofMinutes(1))
-                .skipEntries(skipEntries);
+        Jangada<String> builder = node(base + member, machine).timing(TIMING).skipEntries(skipEntries);
         for (int peer = 1; peer <= 3; peer++) {
             if (peer != member) {
-                builder.peer(id(peer).value(), "n" + peer + ":1");
+                builder.peer(base + peer, address(base + peer));
             }
         }
-        nodes.put(member, (member > 3 ? builder.join() : builder).start());
+        nodes.put(member, start(member > 3 ? builder.join() : builder));
         return node(member);
     }
 
@@ -104,12 +89,8 @@ final class ReadyGroup implements AutoCloseable {
         }
     }
 
-    void stopAll() {
-        List.copyOf(nodes.keySet()).forEach(this::stop);
-    }
-
     String send(int member, String command) {
-        return node(member).propose(command.getBytes(UTF_8)).join();
+        return node(member).propose(bytes(command)).join();
     }
 
     /** Returns the lines that contain the text. Each starts with its level. */
@@ -123,13 +104,13 @@ final class ReadyGroup implements AutoCloseable {
                 .toList();
     }
 
-    String awaitLine(int member, String text) throws InterruptedException {
-        await(() -> !linesOf(member, text).isEmpty());
+    String awaitLine(int member, String text) {
+        until(() -> !linesOf(member, text).isEmpty());
         return linesOf(member, text).get(0);
     }
 
     boolean hasFile(int member, String prefix) {
-        return Stream.of(requireNonNull(folder.resolve("n" + member).toFile().list()))
+        return Stream.of(requireNonNull(path("n" + (base + member)).toFile().list()))
                 .anyMatch(name -> name.startsWith(prefix));
     }
 
@@ -138,8 +119,8 @@ final class ReadyGroup implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        stopAll();
+    public void close() throws IOException {
+        super.close();
         context.getTurboFilterList().remove(recorder);
     }
 }

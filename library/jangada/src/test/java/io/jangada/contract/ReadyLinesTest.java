@@ -1,6 +1,6 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ReadyGroup.await;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.RaftHost;
@@ -9,32 +9,20 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class ReadyLinesTest {
-    private final ReadyGroup group;
-    private final Path folder;
-
-    ReadyLinesTest(@TempDir Path folder) {
-        this.folder = folder;
-        group = new ReadyGroup(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
+    @RegisterExtension
+    final ReadyGroup group = new ReadyGroup();
 
     /** Has no digest in version 0, and fails to read it in version 9. */
     private record Release(int stateMachineVersion) implements StateMachine<String> {
@@ -66,14 +54,11 @@ class ReadyLinesTest {
     }
 
     private RaftHost host(int member, int version, List<RaftNode<String>> nodes) throws IOException {
-        RaftHost host = RaftHost.builder()
-                .self(group.id(member), "n" + member + ":1")
-                .network(group.network)
-                .directory(folder.resolve("h" + member))
+        RaftHost host = group.host(group.id(member).value())
                 .start();
         for (int id = 1; id <= 5; id++) {
             nodes.add(host.group(new GroupId(id), new Release(version))
-                    .peer(group.id(3 - member).value(), "n" + (3 - member) + ":1")
+                    .peer(group.id(3 - member).value(), group.address(group.id(3 - member).value()))
                     .requestTimeout(Duration.ofMinutes(1))
                     .start());
         }
@@ -93,8 +78,8 @@ class ReadyLinesTest {
             nodes.clear();
             RaftHost upgraded = host(2, 2, nodes);
             try (upgraded) {
-                await(() -> nodes.stream().allMatch(node -> node.status().ready()));
-                await(() -> !group.lines("this host is ready in all its 5 running groups")
+                until(() -> nodes.stream().allMatch(node -> node.status().ready()));
+                until(() -> !group.lines("this host is ready in all its 5 running groups")
                         .isEmpty());
                 assertThat(group.linesOf(2, "not compared"))
                         .singleElement()

@@ -1,12 +1,14 @@
 package io.jangada.contract;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.backUp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
-import io.jangada.LocalNetwork;
+import io.jangada.LogLines;
 import io.jangada.MemberList;
 import io.jangada.RaftHost;
 import io.jangada.api.ClusterId;
@@ -17,6 +19,7 @@ import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionLimits;
@@ -31,44 +34,27 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Conversions, restores and recoveries let neither the index of commands nor the term of jobs go back. */
 @Timeout(120)
 class RisingPositionsTest {
-    private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final NodeId ONE = NodeId.of(1);
 
-    private final Path folder;
-    private final Path backup;
-    private final Path converted;
-    private final LocalNetwork network = new LocalNetwork();
-    private final List<AutoCloseable> running = new ArrayList<>();
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
-    RisingPositionsTest(@TempDir Path folder) {
-        this.folder = folder;
-        this.backup = folder.resolve("backup");
-        this.converted = folder.resolve("converted");
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        for (AutoCloseable each : running) {
-            each.close();
-        }
-        running.clear();
-    }
+    private final Path backup = rig.path("backup");
+    private final Path converted = rig.path("converted");
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -107,7 +93,7 @@ class RisingPositionsTest {
         RaftNode<String> node = startFrom(backup, "ids", false);
         long first = tokenOf(node);
         node.takeSnapshot().join();
-        stop();
+        rig.stopAll();
         assertThat(tokenOf(startFrom(backup, "ids", false))).isBetween(first + 1, first + 100);
     }
 
@@ -164,7 +150,7 @@ class RisingPositionsTest {
         RaftNode<String> node = startAlone("new", false);
         order(node);
         PortableSnapshot.write(StateSnapshot.of(new byte[0]), new LogPosition(987_654_321, 1), backup);
-        try (NodeLog log = new NodeLog("io.jangada")) {
+        try (LogLines log = new LogLines("io.jangada")) {
             restore(node, backup);
             assertThat(log.with("987654321")).singleElement().asString().contains("initialState");
         }
@@ -175,10 +161,7 @@ class RisingPositionsTest {
     void aSurvivorThatMissedElectionsRepeatsNoTerm(String recovery) throws Exception {
         List<RaftNode<String>> nodes = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            int self = id;
-            nodes.add(start("n" + id, new NumberedOrders(false), builder -> builder.self(self, "n" + self + ":1")
-                    .peer(self % 3 + 1, "n" + (self % 3 + 1) + ":1")
-                    .peer((self + 1) % 3 + 1, "n" + ((self + 1) % 3 + 1) + ":1")));
+            nodes.add(rig.start(rig.member(id, 3, new NumberedOrders(false))));
         }
         order(nodes.get(0));
         nodes.get(0).close();
@@ -194,13 +177,13 @@ class RisingPositionsTest {
             }
             lost = Math.max(lost, next.status().raft().term());
         }
-        stop();
-        NodeFolder survivor = NodeFolder.at(folder.resolve("n1"));
+        rig.stopAll();
+        NodeFolder survivor = NodeFolder.at(rig.path("n1"));
         ForcedMembership.Survivor log = survivor.describe();
         if (recovery.equals("append")) {
             Membership alone =
                     ForcedMembership.only(requireNonNull(log.membership()).membership(), List.of(ONE));
-            ForcedMembership.append(folder.resolve("n1"), alone, log.nextTerm());
+            ForcedMembership.append(rig.path("n1"), alone, log.nextTerm());
         } else {
             survivor.keepOnly(List.of(ONE));
         }
@@ -209,7 +192,7 @@ class RisingPositionsTest {
         }
         long first = tokenOf(startAlone("n1", false));
         assertThat(first).isGreaterThan(lost);
-        stop();
+        rig.stopAll();
         assertThat(tokenOf(startAlone("n1", false))).isBetween(first + 1, first + 100);
     }
 
@@ -222,12 +205,10 @@ class RisingPositionsTest {
                 order(node);
             }
             if (run == 1) {
-                try (InputStream in = node.exportSnapshot(node.takeSnapshot().join())) {
-                    Files.copy(in, backup);
-                }
+                Files.write(backup, backUp(node));
             }
             last = new LogPosition(node.status().raft().lastIndex(), tokenOf(node));
-            stop();
+            rig.stopAll();
         }
         return last;
     }
@@ -236,19 +217,13 @@ class RisingPositionsTest {
         NumberedOrders orders = new NumberedOrders(inFolder);
         if (kind.equals("folder")) {
             try (InputStream in = Files.newInputStream(file)) {
-                NodeFolder.at(folder.resolve("new"))
+                NodeFolder.at(rig.path("new"))
                         .create(new LogIdentity(new ClusterId(1), ONE), Membership.ofVoters(ONE), in);
             }
             return startAlone("new", inFolder);
         } else if (kind.equals("host")) {
-            RaftHost host = RaftHost.builder()
-                    .self(ONE, "n1:1")
-                    .network(network)
-                    .directory(folder.resolve("new"))
-                    .start();
-            running.add(host);
-            return host.group(new GroupId(7), orders)
-                    .requestTimeout(MINUTE)
+            RaftHost host = rig.start(rig.host(1).directory(rig.path("new")));
+            return RealRig.group(host, new GroupId(7), orders)
                     .initialState(file)
                     .start();
         }
@@ -263,13 +238,7 @@ class RisingPositionsTest {
 
     private <R> RaftNode<R> start(String name, StateMachine<R> machine, UnaryOperator<Jangada<R>> members)
             throws IOException {
-        RaftNode<R> node = members.apply(Jangada.builder(machine))
-                .network(network)
-                .directory(folder.resolve(name))
-                .requestTimeout(MINUTE)
-                .start();
-        running.add(node);
-        return node;
+        return rig.start(members.apply(rig.connect(Jangada.builder(machine))).directory(rig.path(name)));
     }
 
     private void raise(LogPosition position) throws IOException {

@@ -1,10 +1,10 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.backUp;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.restore;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.backUp;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;

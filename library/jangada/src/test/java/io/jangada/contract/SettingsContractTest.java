@@ -1,13 +1,11 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.address;
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.idOf;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.until;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.idOf;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,8 +48,8 @@ final class SettingsContractTest {
     @RegisterExtension
     final ContractNodes nodes = new ContractNodes();
 
-    private static <R> Jangada<R> withDefaults(StateMachine<R> state) {
-        return Jangada.builder(state).self(1, address(1)).inMemory().network(new LocalNetwork());
+    private <R> Jangada<R> withDefaults(StateMachine<R> state) {
+        return Jangada.builder(state).self(1, nodes.address(1)).inMemory().network(new LocalNetwork());
     }
 
     @Test
@@ -76,7 +74,7 @@ final class SettingsContractTest {
     void aNodeNeedsAFolderAndAnAddress() {
         LocalNetwork network = new LocalNetwork();
         assertThatThrownBy(() -> nodes.start(
-                        Jangada.builder(new WordList()).self(1, address(1)).network(network)))
+                        Jangada.builder(new WordList()).self(1, nodes.address(1)).network(network)))
                 .hasMessageContaining("directory");
         assertThatThrownBy(() ->
                         nodes.start(Jangada.builder(new WordList()).inMemory().network(network)))
@@ -93,7 +91,7 @@ final class SettingsContractTest {
     @Test
     void withoutForwardingAFollowerRejectsCommandsAndChangesAndNamesTheLeader() throws Exception {
         Trio<String> group = nodes.trio(id -> new WordList(), builder -> builder.forwardProposals(false));
-        MembershipChange add = MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(4), info(4)));
+        MembershipChange add = MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(4), nodes.info(4)));
         for (Future<?> request :
                 List.of(group.follower().propose(bytes("a")), group.follower().changeMembership(add, MINUTE))) {
             NotLeaderException failure = failure(NotLeaderException.class, request);
@@ -175,7 +173,7 @@ final class SettingsContractTest {
         CuttableNetwork network = new CuttableNetwork();
         CompletableFuture<TransportConfig> passed = new CompletableFuture<>();
         nodes.start(Jangada.builder(new WordList())
-                .self(7, address(7))
+                .self(7, nodes.address(7))
                 .inMemory()
                 .limits(Limits.DEFAULT.withMaxCommandBytes(8 << 20))
                 .transport(config -> {

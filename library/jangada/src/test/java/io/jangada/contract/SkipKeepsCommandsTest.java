@@ -1,40 +1,29 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ReadyGroup.await;
+import static io.jangada.rig.Outcomes.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.StateMachine;
-import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 class SkipKeepsCommandsTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final String REFUSAL = "cannot skip the command";
 
-    private final ReadyGroup group;
+    @RegisterExtension
+    final ReadyGroup group = new ReadyGroup();
     private final AtomicReferenceArray<String> states = new AtomicReferenceArray<>(5);
-
-    SkipKeepsCommandsTest(@TempDir Path folder) {
-        group = new ReadyGroup(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
 
     /** Starts a member that concatenates its commands, and runs the action before the command "!". */
     private void restart(int member, Runnable atCommand, String setting) throws IOException {
@@ -57,8 +46,8 @@ class SkipKeepsCommandsTest {
         }
     }
 
-    private String errorOf(int member) throws InterruptedException {
-        await(() -> group.node(member).status().failure() != null);
+    private String errorOf(int member) {
+        until(() -> group.node(member).status().failure() != null);
         return group.node(member)
                 .readBarrier()
                 .handle((done, failure) -> String.valueOf(failure))
@@ -83,7 +72,7 @@ class SkipKeepsCommandsTest {
     }
 
     private void requireCommandStays(int waiting) throws Exception {
-        await(() -> !group.linesOf(waiting, REFUSAL).isEmpty()
+        until(() -> !group.linesOf(waiting, REFUSAL).isEmpty()
                 || group.node(waiting).status().ready());
         assertThat(group.node(waiting).status().ready()).isFalse();
         restart(ALL, false, "");
@@ -131,7 +120,7 @@ class SkipKeepsCommandsTest {
     void oneRestartSkipsACommandThatStopsAllMembers() throws Exception {
         restart(ALL, true, "");
         for (int member : ALL) {
-            await(() -> group.node(member).status().ready());
+            until(() -> group.node(member).status().ready());
         }
         sendBadCommand();
         for (int member : ALL) {
@@ -168,7 +157,7 @@ class SkipKeepsCommandsTest {
         assertThat(group.awaitLine(1, REFUSAL)).contains("[" + group.id(3) + "]", "remove");
         group.node(1)
                 .changeMembership(MembershipChange.of(new MembershipStep.Remove(group.id(3))), Duration.ofMinutes(1));
-        await(() -> group.node(1).status().ready());
+        until(() -> group.node(1).status().ready());
         assertThat(group.send(2, "a")).isEqualTo("a");
     }
 
@@ -176,7 +165,7 @@ class SkipKeepsCommandsTest {
     void theReplacementOfALostMemberTakesItsPlaceInASkip() throws Exception {
         String setting = failWithoutTheThird();
         restart(List.of(4), true, setting);
-        MembershipStep replacement = new MembershipStep.Replace(group.id(4), MemberInfo.at("n4:1"), group.id(3));
+        MembershipStep replacement = new MembershipStep.Replace(group.id(4), group.info(group.id(4).value()), group.id(3));
         group.node(1).changeMembership(MembershipChange.of(replacement), Duration.ofMinutes(1));
         restart(List.of(4), true, settingIn(errorOf(4)));
         assertThat(group.send(4, "a")).isEqualTo("a");
@@ -199,7 +188,7 @@ class SkipKeepsCommandsTest {
         restart(3, released::join, "");
         group.send(1, "!");
         group.awaitLine(3, "skipEntries=");
-        await(() -> group.hasFile(3, "FAILED-"));
+        until(() -> group.hasFile(3, "FAILED-"));
         released.complete(true);
         assertThat(group.send(3, "a")).isEqualTo("!a");
         assertThat(group.hasFile(3, "FAILED-")).isFalse();

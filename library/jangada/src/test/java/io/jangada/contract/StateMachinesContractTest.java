@@ -1,12 +1,11 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.MINUTE;
-import static io.jangada.contract.Outcomes.change;
-import static io.jangada.contract.Outcomes.failure;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.untilFailed;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.untilFailed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -127,7 +126,7 @@ final class StateMachinesContractTest {
         });
         node.propose(bytes("a"))
                 .thenCompose(result -> node.changeMembership(
-                        MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(2), info(2))), MINUTE))
+                        MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(2), nodes.info(2))), MINUTE))
                 .handle((result, failure) -> "ended")
                 .get();
         untilFailed(node);
@@ -274,7 +273,7 @@ final class StateMachinesContractTest {
             }
         });
         propose(group.leader(), "a");
-        change(group.follower(), new MembershipStep.AddLearner(NodeId.of(4), info(4)));
+        change(group.follower(), new MembershipStep.AddLearner(NodeId.of(4), nodes.info(4)));
         String words = propose(group.leader(), "b");
         assertThat(words).contains("a ", "members=4 b");
         for (RaftNode<String> node : group.all()) {

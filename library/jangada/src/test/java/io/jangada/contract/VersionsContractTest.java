@@ -1,11 +1,9 @@
 package io.jangada.contract;
 
-import static io.jangada.contract.ContractNodes.address;
-import static io.jangada.contract.ContractNodes.info;
-import static io.jangada.contract.Outcomes.change;
-import static io.jangada.contract.Outcomes.propose;
-import static io.jangada.contract.Outcomes.untilFailed;
-import static io.jangada.contract.WordList.bytes;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.change;
+import static io.jangada.rig.Outcomes.propose;
+import static io.jangada.rig.Outcomes.untilFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;
@@ -56,7 +54,7 @@ final class VersionsContractTest {
         nodes.storeIn(folder);
         RaftNode<String> upgraded = nodes.single(new Release(2));
         RaftNode<String> old = nodes.joining(2, new Release(1));
-        change(upgraded, new MembershipStep.AddLearner(NodeId.of(2), info(2)));
+        change(upgraded, new MembershipStep.AddLearner(NodeId.of(2), nodes.info(2)));
         propose(old, "a");
         assertThat(upgraded.lowestStateMachineVersion().get()).isOne();
         propose(upgraded, "new");
@@ -81,10 +79,10 @@ final class VersionsContractTest {
     void aWitnessHasNoVersionAndAMemberWithoutOneHasZero() throws Exception {
         RaftNode<String> first = nodes.single(new Release(2));
         nodes.joining(2, new Witness<String>());
-        change(first, new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.witnessAt(address(2))));
+        change(first, new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.witnessAt(nodes.address(2))));
         assertThat(first.stateMachineVersions().get()).isEqualTo(Map.of(NodeId.of(1), 2));
         RaftNode<String> undeclared = nodes.joining(3, new WordList());
-        change(first, new MembershipStep.AddLearner(NodeId.of(3), info(3)));
+        change(first, new MembershipStep.AddLearner(NodeId.of(3), nodes.info(3)));
         undeclared.readBarrier().get();
         assertThat(first.stateMachineVersions().get()).isEqualTo(Map.of(NodeId.of(1), 2, NodeId.of(3), 0));
     }

@@ -1,5 +1,6 @@
 package io.jangada.contract;
 
+import static io.jangada.rig.Outcomes.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.api.StateMachine;
@@ -16,10 +17,6 @@ class WordList implements StateMachine<String> {
     final List<String> applied = new CopyOnWriteArrayList<>();
 
     private volatile String text = "";
-
-    static byte[] bytes(String word) {
-        return word.getBytes(UTF_8);
-    }
 
     String text() {
         return text;

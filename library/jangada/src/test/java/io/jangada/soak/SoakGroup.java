@@ -6,18 +6,15 @@ import io.jangada.api.Observation;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.config.SnapshotLimits;
-import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,12 +24,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Three nodes with folders and ports, in the slots 0 to 2, and the procedures of their operator. */
 final class SoakGroup implements AutoCloseable {
     static final int SIZE = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** It does not own the nodes, because the stopped ones would look like a leak. */
+    private final RealRig rig = RealRig.overTcp();
 
     private final Path folder;
     private final int capacity;
@@ -40,25 +39,20 @@ final class SoakGroup implements AutoCloseable {
     private final Map<String, Integer> events = new ConcurrentSkipListMap<>();
     private int lastId;
 
-    record Member(NodeId id, String address, SoakLedger ledger, RaftNode<Integer> node) {}
+    record Member(NodeId id, SoakLedger ledger, RaftNode<Integer> node) {}
 
     SoakGroup(Path folder, int capacity) throws IOException {
         this.folder = folder;
         this.capacity = capacity;
-        List<String> addresses = FreePorts.addresses(SIZE);
-        Membership initial = Membership.ofVoters(Map.of(
-                NodeId.of(1), MemberInfo.at(addresses.get(0)),
-                NodeId.of(2), MemberInfo.at(addresses.get(1)),
-                NodeId.of(3), MemberInfo.at(addresses.get(2))));
-        for (String address : addresses) {
-            members.add(start(NodeId.of(++lastId), address, initial));
+        Membership initial = Membership.ofVoters(Map.of(NodeId.of(1), rig.info(1), NodeId.of(2), rig.info(2), NodeId.of(3), rig.info(3)));
+        while (lastId < SIZE) {
+            members.add(start(NodeId.of(++lastId), initial));
         }
     }
 
-    private Member start(NodeId id, String address, Membership initial) throws IOException {
+    private Member start(NodeId id, Membership initial) throws IOException {
         SoakLedger ledger = new SoakLedger(capacity);
-        RaftNode<Integer> node = Jangada.builder(ledger)
-                .self(id, address)
+        RaftNode<Integer> node = rig.connect(Jangada.builder(ledger)).requestTimeout(Duration.ofSeconds(5)).self(id, rig.address(id.value()))
                 .membership(initial)
                 .directory(folderOf(id))
                 .snapshots(new SnapshotPolicy(1_000, Long.MAX_VALUE))
@@ -66,7 +60,7 @@ final class SoakGroup implements AutoCloseable {
                 .start();
         Observation unused = node.observe(
                 NodeEvent.class, event -> events.merge(event.getClass().getSimpleName(), 1, Integer::sum));
-        return new Member(id, address, ledger, node);
+        return new Member(id, ledger, node);
     }
 
     private Path folderOf(NodeId id) {
@@ -92,18 +86,18 @@ final class SoakGroup implements AutoCloseable {
     }
 
     void restart(int slot) throws IOException {
-        members.set(slot, start(member(slot).id(), member(slot).address(), Membership.NONE));
+        members.set(slot, start(member(slot).id(),  Membership.NONE));
     }
 
     /** Replaces a member by a node with a new identity, address and folder. */
     void replace(int slot) throws IOException {
         NodeId previous = member(slot).id();
-        Member next = start(NodeId.of(++lastId), FreePorts.addresses(1).get(0), Membership.NONE);
+        Member next = start(NodeId.of(++lastId),  Membership.NONE);
         CompletableFuture<NodeEvent> removed = new CompletableFuture<>();
         Observation unused = member(slot).node().observe(NodeEvent.Removed.class, removed::complete);
         RaftNode<Integer> node = member(0).node();
         MembershipChange change =
-                MembershipChange.of(new MembershipStep.Replace(next.id(), MemberInfo.at(next.address()), previous));
+                MembershipChange.of(new MembershipStep.Replace(next.id(), rig.info(lastId), previous));
         // An interrupted change can leave the new member as a learner.
         MembershipChange rest =
                 MembershipChange.of(new MembershipStep.Promote(next.id()), new MembershipStep.Remove(previous));
@@ -116,7 +110,7 @@ final class SoakGroup implements AutoCloseable {
         complete(() -> removed);
         stop(slot);
         members.set(slot, next);
-        delete(folderOf(previous));
+        RealRig.delete(folderOf(previous));
     }
 
     void transferLeadership(int slot) {
@@ -139,14 +133,6 @@ final class SoakGroup implements AutoCloseable {
                     throw e;
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-            }
-        }
-    }
-
-    private static void delete(Path tree) throws IOException {
-        try (Stream<Path> paths = Files.walk(tree)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
             }
         }
     }

@@ -3,7 +3,6 @@ package io.jangada.node.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.StorageSpace;
-import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.TimeoutNow;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +30,6 @@ class AutomaticTransfersTest {
     private final TreeMap<Long, NodeId> attempts = new TreeMap<>();
 
     private boolean transfersFail;
-    private UnaryOperator<HeartbeatResponse> reports = UnaryOperator.identity();
 
     @BeforeEach
     void start() {
@@ -48,10 +45,6 @@ class AutomaticTransfersTest {
     }
 
     private boolean intercept(Message message) {
-        if (message instanceof HeartbeatResponse report) {
-            group.redeliver(reports.apply(report));
-            return true;
-        }
         if (message instanceof TimeoutNow
                 && attempts.tailMap(group.nowNanos - SECOND).isEmpty()) {
             attempts.put(group.nowNanos, message.to());
