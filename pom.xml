@@ -760,6 +760,58 @@
       </build>
     </profile>
     <profile>
+      <!-- Each module in integrations/ compiles the real-time rig. A build without tests would lack a test jar. -->
+      <id>real-rig</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../coordination/pom.xml</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>real-rig</id>
+                <phase>generate-test-sources</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/generated-test-sources/rig</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>../../library/jangada/src/test/java</directory>
+                      <includes>
+                        <include>io/jangada/rig/*</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${project.build.testSourceDirectory}</root>
+                    <root>${project.build.directory}/generated-test-sources/rig</root>
+                  </compileSourceRoots>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Long simulations, soaks and repetitions: mvn -Plong verify -->
       <id>long</id>
       <properties>

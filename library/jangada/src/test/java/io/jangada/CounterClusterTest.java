@@ -115,7 +115,7 @@ class CounterClusterTest {
         nodes.get(2).close();
         assertThatThrownBy(() -> startNode(2, new ClusterId(8)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("node2");
+                .hasMessageContaining(rig.path("n3").toString());
     }
 
     @Test

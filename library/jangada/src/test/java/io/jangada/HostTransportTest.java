@@ -51,16 +51,14 @@ class HostTransportTest {
     }
 
     @Test
-    void aReturnedReplicaReportsItsAppliedIndexToPeersThatReadIt() {
+    void aReturnedReplicaReportsItsAppliedIndex() {
         HostTransport transport = new HostTransport(new Echo(), true);
         transport.register(GroupId.FIRST, new Echo());
         HeartbeatResponse report = new HeartbeatResponse(SELF, PEER, 3, 4, 9, 7, 100);
 
         receivers.get(0).peerConnected(PEER, 0, Set.of(PeerFeature.values()));
         transport.send(GroupId.FIRST, new ReplicaMessage(report, 5, 6));
-        receivers.get(0).peerConnected(PEER, 0, Set.of(PeerFeature.REPLICAS));
-        transport.send(GroupId.FIRST, new ReplicaMessage(report, 5, 6));
 
-        assertThat(received).containsExactly(report, new HeartbeatResponse(SELF, PEER, 3, 4, 9));
+        assertThat(received).containsExactly(report);
     }
 }

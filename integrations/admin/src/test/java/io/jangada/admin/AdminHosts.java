@@ -5,12 +5,11 @@ import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
+import io.jangada.rig.RealRig;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,9 +19,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Hosts with admin servers in this JVM. Each group counts its commands. */
-final class AdminHosts implements AutoCloseable {
+public final class AdminHosts extends RealRig {
     final List<RaftHost> hosts = new ArrayList<>();
-    final List<AdminServer> servers = new ArrayList<>();
     final List<String> endpoints = new ArrayList<>();
 
     /** The state machines of these hosts cannot be opened. */
@@ -51,38 +49,35 @@ final class AdminHosts implements AutoCloseable {
         return StateSnapshot.of(ByteBuffer.allocate(Long.BYTES).putLong(count).array());
     }
 
-    AdminHosts(Path folder, int count) throws IOException {
+    AdminHosts(int count) throws IOException {
+        super(null);
         for (int id = 1; id <= count; id++) {
             int number = id;
-            RaftHost host = RaftHost.builder()
-                    .self(NodeId.of(id), "127.0.0.1:" + FreePorts.next())
-                    .directory(folder.resolve("host-" + id))
-                    .segmentBytes(1 << 20)
+            RaftHost host = start(host(id).segmentBytes(1 << 20)
                     .stateMachines(group -> {
                         if (broken.contains(number)) {
                             throw new IOException("No space left on device");
                         }
                         return new Count();
-                    })
-                    .start();
+}));
             hosts.add(host);
-            servers.add(AdminServer.forHost(host).start("127.0.0.1:0"));
-            endpoints.add("127.0.0.1:" + servers.get(id - 1).address().getPort());
+            endpoints.add(serve(this, host));
         }
+    }
+
+    /** Starts the admin server of a host, and returns its address. */
+    public static String serve(RealRig rig, RaftHost host) throws IOException {
+        return "127.0.0.1:" + rig.own(AdminServer.forHost(host).start("127.0.0.1:0")).address().getPort();
     }
 
     GroupAdmin admin() {
         return GroupAdmin.of(endpoints);
     }
 
-    RaftHost host(int id) {
-        return hosts.get(id - 1);
-    }
-
     /** Returns the count after one more command. */
     Object count(GroupId group) {
         NodeId member = admin().members(group).membership().voters().get(0);
-        return host((int) member.value())
+        return latestHost(member.value())
                 .node(group)
                 .orElseThrow()
                 .propose(new byte[1], Duration.ofMinutes(1))
@@ -95,13 +90,5 @@ final class AdminHosts implements AutoCloseable {
 
     static List<NodeId> ids(long... ids) {
         return Arrays.stream(ids).mapToObj(NodeId::of).toList();
-    }
-
-    @Override
-    public void close() throws IOException {
-        for (AdminServer server : servers) {
-            server.close();
-        }
-        hosts.parallelStream().forEach(RaftHost::close);
     }
 }

@@ -9,13 +9,12 @@ import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
-import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.ports.FreePorts;
 import io.jangada.ports.TestCertificate;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -26,12 +25,16 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 final class AdminServerTest {
-    private static Jangada<Long> single(Path folder, int id, String address) {
-        return Jangada.builder(new AdminHosts.Count()).self(id, address).directory(folder.resolve("node-" + id));
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
+
+    private Jangada<Long> single(int id) {
+        return rig.node(id, new AdminHosts.Count());
     }
 
     private static String endpoint(AdminServer server) {
@@ -39,15 +42,14 @@ final class AdminServerTest {
     }
 
     @Test
-    void singleNodesChangeMembersAndLeaders(@TempDir Path folder) throws IOException {
-        List<String> addresses = FreePorts.addresses(2);
-        try (RaftNode<Long> first = single(folder, 1, addresses.get(0)).start();
+    void singleNodesChangeMembersAndLeaders() throws IOException {
+        try (RaftNode<Long> first = single(1).start();
                 RaftNode<Long> second =
-                        single(folder, 2, addresses.get(1)).join().start();
+                        single(2).join().start();
                 AdminServer one = AdminServer.forNode(first).start("127.0.0.1:0");
                 AdminServer two = AdminServer.forNode(second).start("127.0.0.1:0")) {
             GroupAdmin admin = GroupAdmin.of(List.of(endpoint(one), endpoint(two)));
-            MembershipStep add = new MembershipStep.AddVoter(NodeId.of(2), MemberInfo.at(addresses.get(1)));
+            MembershipStep add = new MembershipStep.AddVoter(NodeId.of(2), rig.info(2));
             assertThat(admin.changeMembership(GroupId.FIRST, MembershipChange.of(add))
                             .membership()
                             .voters())
@@ -60,9 +62,9 @@ final class AdminServerTest {
     }
 
     @Test
-    void uncommittedMembersAreNotReported(@TempDir Path folder) throws IOException {
+    void uncommittedMembersAreNotReported() throws IOException {
         try (RaftNode<Long> node =
-                        single(folder, 1, "127.0.0.1:" + FreePorts.next()).start();
+                        single(1).start();
                 AdminServer server = AdminServer.forNode(new ForwardingNode<>(node) {
                             @Override
                             public NodeStatus status() {
@@ -111,7 +113,7 @@ final class AdminServerTest {
         }
         issue(folder, TestCertificate.authority("ca"), "foreign");
         try (RaftNode<Long> node =
-                        single(folder, 1, "127.0.0.1:" + FreePorts.next()).start();
+                        single(1).start();
                 AdminServer server = AdminServer.forNode(node)
                         .tls(
                                 folder.resolve("server.crt"),

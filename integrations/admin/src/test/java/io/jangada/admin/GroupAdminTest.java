@@ -30,7 +30,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(240)
 @Tag("slow")
@@ -42,8 +41,8 @@ final class GroupAdminTest {
     }
 
     @Test
-    void groupsAreBalancedEvacuatedAndRemoved(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 4)) {
+    void groupsAreBalancedEvacuatedAndRemoved() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 4)) {
             GroupAdmin admin = hosts.admin();
             for (int group = 1; group <= 4; group++) {
                 admin.create(new GroupId(group), ids(1, 2, 3));
@@ -62,7 +61,7 @@ final class GroupAdminTest {
             admin.drain(NodeId.of(4));
             assertThat(admin.hosts(failure -> {}).get(3).draining()).isTrue();
             admin.resume(NodeId.of(4));
-            assertThat(hosts.host(4).isDraining()).isFalse();
+            assertThat(hosts.latestHost(4).isDraining()).isFalse();
             admin.remove(GroupId.FIRST);
             assertThat(hosts.replicaCounts()).containsExactly(0, 3, 3, 3);
             assertThatThrownBy(() -> admin.create(GroupId.FIRST, ids(2, 3))).hasMessageContaining("was removed");
@@ -70,18 +69,18 @@ final class GroupAdminTest {
     }
 
     @Test
-    void aRepetitionFinishesAMoveFromEachStep(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 4)) {
+    void aRepetitionFinishesAMoveFromEachStep() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 4)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1, 2, 3));
             // Only the empty replica exists.
-            hosts.host(4).group(GROUP).join().start();
+            hosts.latestHost(4).group(GROUP).join().start();
             admin.move(move(1, 4));
             // The members have changed, but the old replica exists.
-            hosts.host(1).group(GROUP).join().start();
+            hosts.latestHost(1).group(GROUP).join().start();
             MembershipStep replace = new MembershipStep.Replace(
-                    NodeId.of(1), MemberInfo.at(hosts.host(1).address()), NodeId.of(2));
-            hosts.host(3)
+                    NodeId.of(1), MemberInfo.at(hosts.latestHost(1).address()), NodeId.of(2));
+            hosts.latestHost(3)
                     .node(GROUP)
                     .orElseThrow()
                     .changeMembership(MembershipChange.of(replace), Duration.ofMinutes(1))
@@ -93,7 +92,7 @@ final class GroupAdminTest {
             // The new member is a learner that has lost its replica.
             admin.changeMembership(
                     GROUP, MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.UNKNOWN)));
-            hosts.host(2).remove(GROUP);
+            hosts.latestHost(2).remove(GROUP);
             admin.move(move(3, 2));
             assertThat(admin.members(GROUP).membership().members()).isEqualTo(ids(1, 2, 4));
             assertThat(hosts.replicaCounts()).containsExactly(1, 1, 0, 1);
@@ -104,8 +103,8 @@ final class GroupAdminTest {
     }
 
     @Test
-    void wrongInputChangesNothing(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 3)) {
+    void wrongInputChangesNothing() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 3)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1, 2));
             hosts.broken.add(3);
@@ -134,8 +133,8 @@ final class GroupAdminTest {
     }
 
     @Test
-    void aGroupStartsFromABackupAndOnlyFromOne(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 3)) {
+    void aGroupStartsFromABackupAndOnlyFromOne() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 3)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1, 2), AdminHosts.stateOf(40));
             assertThat(hosts.count(GROUP)).isEqualTo(41L);
@@ -144,28 +143,28 @@ final class GroupAdminTest {
             assertThatThrownBy(() -> admin.create(GROUP, ids(1, 2), AdminHosts.stateOf(7)))
                     .hasMessageContaining("has a group with this id");
 
-            Path backup = folder.resolve("backup");
+            Path backup = hosts.path("backup");
             admin.download(GROUP, backup);
             assertThatThrownBy(() -> admin.download(GROUP, backup)).hasMessageContaining("it exists");
             byte[] bytes = Files.readAllBytes(backup);
             bytes[bytes.length - 1]++;
-            Path damaged = Files.write(folder.resolve("damaged"), bytes);
+            Path damaged = Files.write(hosts.path("damaged"), bytes);
             assertThatThrownBy(() -> admin.create(GroupId.FIRST, ids(1, 2, 3), damaged))
                     .hasMessageContaining("is damaged");
             assertThat(hosts.replicaCounts()).containsExactly(0, 1, 1);
             admin.create(GroupId.FIRST, ids(1, 2, 3), backup);
             assertThat(hosts.count(GroupId.FIRST)).isEqualTo(42L);
 
-            hosts.host(2).node(GROUP).orElseThrow().close();
+            hosts.latestHost(2).node(GROUP).orElseThrow().close();
             assertThatThrownBy(() ->
-                            hosts.host(2).group(GROUP).initialState(backup).start())
+                            hosts.latestHost(2).group(GROUP).initialState(backup).start())
                     .hasMessageContaining("another state");
         }
     }
 
     @Test
-    void noNeededReplicaIsDeletedOrForgotten(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+    void noNeededReplicaIsDeletedOrForgotten() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 2)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1));
             long before = admin.members(GROUP).index();
@@ -173,15 +172,15 @@ final class GroupAdminTest {
             AdminWire.Request late = AdminWire.Request.of(AdminWire.Action.DELETE, GROUP, List.of(), before);
             assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null).call(hosts.endpoints.get(1), late))
                     .hasMessageContaining("its replica stays");
-            hosts.host(2).node(GROUP).orElseThrow().close();
+            hosts.latestHost(2).node(GROUP).orElseThrow().close();
             assertThatThrownBy(() -> admin.planEvacuation(NodeId.of(2))).hasMessageContaining("no running replica");
             assertThat(hosts.replicaCounts()).containsExactly(0, 1);
         }
     }
 
     @Test
-    void aRepeatedCreationNeedsNoRetiredHostAndHidesNoFailure(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+    void aRepeatedCreationNeedsNoRetiredHostAndHidesNoFailure() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 2)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1), AdminHosts.stateOf(40));
             admin.move(move(1, 2));
@@ -195,8 +194,8 @@ final class GroupAdminTest {
     }
 
     @Test
-    void anAbandonedCreationCanBeFinishedOrRemoved(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+    void anAbandonedCreationCanBeFinishedOrRemoved() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 2)) {
             GroupAdmin admin = hosts.admin();
             hosts.broken.add(2);
             for (GroupId group : List.of(GROUP, GroupId.FIRST)) {
@@ -215,8 +214,8 @@ final class GroupAdminTest {
     }
 
     @Test
-    void aPausedMoveDeletesNoReplicaOfALaterGroupWithTheSameId(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+    void aPausedMoveDeletesNoReplicaOfALaterGroupWithTheSameId() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 2)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1), AdminHosts.stateOf(7));
             hosts.count(GROUP);
@@ -231,9 +230,9 @@ final class GroupAdminTest {
     }
 
     @Test
-    void aCallWithoutAGuardWorksAndEndsTheReservation(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 1);
-                AdminServer second = AdminServer.forHost(hosts.host(1)).start("127.0.0.1:0")) {
+    void aCallWithoutAGuardWorksAndEndsTheReservation() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 1);
+                AdminServer second = AdminServer.forHost(hosts.latestHost(1)).start("127.0.0.1:0")) {
             AdminCalls calls = new AdminCalls(AdminEnvironment.SYSTEM, null);
             String first = hosts.endpoints.get(0);
             calls.call(first, Request.of(Action.STATUS, GROUP).with(new AdminWire.Guard(5, 0, 0)));
@@ -247,15 +246,15 @@ final class GroupAdminTest {
     }
 
     @Test
-    void membersWithDifferentFirstStatesFormNoGroup(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 3)) {
+    void membersWithDifferentFirstStatesFormNoGroup() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 3)) {
             Map<NodeId, MemberInfo> voters =
                     hosts.hosts.stream().collect(Collectors.toMap(RaftHost::id, host -> MemberInfo.at(host.address())));
             List<RaftNode<?>> nodes = new ArrayList<>();
             for (int id = 1; id <= 3; id++) {
-                Path file = folder.resolve("state-" + id);
+                Path file = hosts.path("state-" + id);
                 PortableSnapshot.write(AdminHosts.stateOf(id == 3 ? 7 : 40), file);
-                nodes.add(hosts.host(id)
+                nodes.add(hosts.latestHost(id)
                         .group(GROUP)
                         .membership(Membership.ofVoters(voters))
                         .initialState(file)
@@ -272,12 +271,12 @@ final class GroupAdminTest {
     }
 
     @Test
-    void aRemovedIdReturnsByWayOfAnotherHost(@TempDir Path folder) throws IOException {
-        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+    void aRemovedIdReturnsByWayOfAnotherHost() throws IOException {
+        try (AdminHosts hosts = new AdminHosts( 2)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1));
             hosts.count(GROUP);
-            Path backup = folder.resolve("backup");
+            Path backup = hosts.path("backup");
             admin.download(GROUP, backup);
             admin.remove(GROUP);
             assertThatThrownBy(() -> admin.create(GROUP, ids(1), backup)).hasMessageContaining("create it elsewhere");

@@ -1,5 +1,6 @@
 package io.jangada.coordination;
 
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,7 +88,7 @@ final class CounterAndMapTest {
         second.map("m").put("taken over", "2");
         first.map("m").until(Instant.MAX).put("late", "1");
         first.map("m").until(Instant.now().plusMillis(50)).put("soon", "1");
-        Eventually.until(() -> second.map("m").get("soon") == null);
+        until(() -> second.map("m").get("soon") == null);
         assertThat(second.map("m").get("owned")).isEqualTo("1");
         group.loseLocks(first);
         assertThat(second.map("m").entries()).containsOnlyKeys("taken over", "late");

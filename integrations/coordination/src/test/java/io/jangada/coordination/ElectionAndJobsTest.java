@@ -1,5 +1,6 @@
 package io.jangada.coordination;
 
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -125,7 +126,7 @@ final class ElectionAndJobsTest {
         });
         assertThat(events.take()).isEqualTo("fails");
         Election job = second.runOnOne("job", token -> events.add("returns"));
-        Eventually.until(() -> events.contains("returns"));
+        until(() -> events.contains("returns"));
         Eventually.claims(first, 2);
         assertThat(job.isLeader()).isTrue();
         assertThat(events).containsOnlyOnce("returns");
@@ -187,7 +188,7 @@ final class ElectionAndJobsTest {
         assertThat(events.take()).isEqualTo("begins");
         Thread closing = new Thread(first::close);
         closing.start();
-        Eventually.until(() -> closing.getState() == Thread.State.TIMED_WAITING || !closing.isAlive());
+        until(() -> closing.getState() == Thread.State.TIMED_WAITING || !closing.isAlive());
         proceed.countDown();
         closing.join();
         assertThat(events).containsExactly("finishes");
@@ -216,7 +217,7 @@ final class ElectionAndJobsTest {
             tokens.add(token);
             Eventually.undeclared(tokens.size() == 1 ? new AssertionError("planned") : new InterruptedException());
         });
-        Eventually.until(() -> tokens.size() >= 3);
+        until(() -> tokens.size() >= 3);
         assertThat(Set.copyOf(tokens)).hasSize(1);
     }
 

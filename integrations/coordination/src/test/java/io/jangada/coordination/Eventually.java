@@ -1,21 +1,16 @@
 package io.jangada.coordination;
 
+import static io.jangada.rig.Outcomes.until;
+
 import java.lang.reflect.Proxy;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /** Waits for state that has no notification. The timeouts of the tests end the wait. */
 final class Eventually {
     private Eventually() {}
 
-    static void until(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(5);
-        }
-    }
-
-    static void claims(Coordination instance, int count) throws InterruptedException {
+    static void claims(Coordination instance, int count) {
         until(() -> instance.claims("").size() == count);
     }
 

@@ -2,6 +2,7 @@ package io.jangada.coordination;
 
 import static io.jangada.coordination.Eventually.hold;
 import static io.jangada.coordination.Eventually.onThread;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -95,7 +96,7 @@ final class FencedLockTest {
             second.lock("a").lockInterruptibly();
             return "locked";
         });
-        Eventually.until(
+        until(
                 () -> first.claims("").stream().anyMatch(claim -> claim.thread().equals("waiter")));
         thread.get().interrupt();
         assertThatThrownBy(waiter::join).hasCauseInstanceOf(InterruptedException.class);
@@ -105,7 +106,7 @@ final class FencedLockTest {
         }
         // The instance handles its calls in order, so it has counted all claims after this one.
         second.counter("c").get();
-        Eventually.until(() -> second.status().waiting() == 0 && second.status().holding() == 0);
+        until(() -> second.status().waiting() == 0 && second.status().holding() == 0);
         assertThat(first.claims("")).extracting(ClaimInfo::instance).containsExactly("first");
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.coordination;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +10,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.ports.FreePorts;
 import io.jangada.ports.TestCertificate;
 import io.jangada.remote.RemoteTls;
+import io.jangada.rig.RealRig;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -16,17 +19,15 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Instances with one list of members, real folders and ports. */
 @Timeout(180)
@@ -34,17 +35,9 @@ final class ListedGroupTest {
     private static final int OFFSET = 4;
 
     private final int firstPort = FreePorts.takeRange(2 * OFFSET);
-    private final Deque<Coordination> started = new ArrayDeque<>();
-    private final Path folder;
 
-    ListedGroupTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
-
-    @AfterEach
-    void close() {
-        started.forEach(Coordination::close);
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
     private String address(int instance) {
         return "127.0.0.1:" + (firstPort + instance);
@@ -57,16 +50,15 @@ final class ListedGroupTest {
     private CoordinationBuilder instance(int instance, MemberList list) {
         return Coordination.builder()
                 .members(list.self(address(instance)))
-                .directory(folder.resolve("data" + instance))
+                .directory(rig.path("data" + instance))
                 .clientPortOffset(OFFSET)
                 .newGroupWait(Duration.ZERO)
                 .timeToLive(Duration.ofHours(1))
-                .requestTimeout(Duration.ofMinutes(1));
+                .requestTimeout(MINUTE).node(rig::connect);
     }
 
     private Coordination start(CoordinationBuilder builder) throws IOException {
-        started.push(builder.start());
-        return started.getFirst();
+        return rig.own(builder.start());
     }
 
     private static NodeStatus status(Coordination member) {
@@ -74,7 +66,7 @@ final class ListedGroupTest {
     }
 
     private static long nextId(Coordination instance) throws InterruptedException {
-        Eventually.until(() -> instance.status().connected());
+        until(() -> instance.status().connected());
         return instance.counter("ids").addAndGet(1);
     }
 
@@ -87,12 +79,12 @@ final class ListedGroupTest {
     void membersWaitForAllAddressesAndReplaceAnEmptyDisk() throws Exception {
         Coordination first = start(instance(0, list(3)));
         Coordination second = start(instance(1, list(3)));
-        Eventually.until(() -> String.valueOf(first.status().problem()).contains("(" + address(2) + ": "));
+        until(() -> String.valueOf(first.status().problem()).contains("(" + address(2) + ": "));
         Coordination third = start(instance(2, list(3)));
         assertThat(List.of(nextId(first), nextId(second), nextId(third))).containsExactly(1L, 2L, 3L);
 
         third.close();
-        Coordination emptied = start(instance(2, list(3)).directory(folder.resolve("empty")));
+        Coordination emptied = start(instance(2, list(3)).directory(rig.path("empty")));
         assertThat(nextId(emptied)).isEqualTo(4);
         first.close();
         assertThat(nextId(emptied)).isEqualTo(5);
@@ -104,7 +96,7 @@ final class ListedGroupTest {
         Coordination client = start(instance(1, list(1)));
         assertThat(List.of(nextId(member), nextId(client))).containsExactly(1L, 2L);
         assertThat(client.node()).isEmpty();
-        assertThat(folder.resolve("data1")).doesNotExist();
+        assertThat(rig.path("data1")).doesNotExist();
     }
 
     @Test
@@ -119,7 +111,7 @@ final class ListedGroupTest {
             assertThat(status(staying).raft().currentMembership().members()).hasSize(1);
         }
         assertThat(nextId(staying)).isEqualTo(3);
-        assertThat(folder.resolve("data1")).isNotEmptyDirectory();
+        assertThat(rig.path("data1")).isNotEmptyDirectory();
     }
 
     @Test
@@ -127,9 +119,9 @@ final class ListedGroupTest {
     void membersWithTlsAcceptClientsOnlyWithTls() throws Exception {
         TestCertificate signer = TestCertificate.authority("ca");
         TestCertificate own = signer.issue("n");
-        Path authority = Files.writeString(folder.resolve("ca.crt"), signer.certificatePem());
-        Path certificate = Files.writeString(folder.resolve("n.crt"), own.certificatePem());
-        Path key = Files.writeString(folder.resolve("n.key"), own.keyPem());
+        Path authority = Files.writeString(rig.path("ca.crt"), signer.certificatePem());
+        Path certificate = Files.writeString(rig.path("n.crt"), own.certificatePem());
+        Path key = Files.writeString(rig.path("n.key"), own.keyPem());
         List<CoordinationBuilder> all = IntStream.range(0, 3)
                 .mapToObj(
                         i -> instance(i, list(2)).node(node -> node.tls(PeerTls.ofFiles(certificate, key, authority))))
@@ -140,10 +132,11 @@ final class ListedGroupTest {
         assertThatThrownBy(all.get(2)::start).hasMessageContaining("set clientTls on all instances");
         closed.close();
 
+        List<Coordination> started = new ArrayList<>();
         for (CoordinationBuilder builder : all) {
-            start(builder.clientTls(RemoteTls.mutual(certificate, key, authority)));
+            started.add(start(builder.clientTls(RemoteTls.mutual(certificate, key, authority))));
         }
-        assertThat(nextId(started.getFirst())).isOne();
+        assertThat(nextId(started.get(started.size() - 1))).isOne();
     }
 
     @Test
@@ -168,7 +161,7 @@ final class ListedGroupTest {
             nextId(third);
         }
         Coordination client = start(instance(2, list(2)));
-        Eventually.until(() -> String.valueOf(client.status().problem()).contains("has a voter at " + address(2)));
+        until(() -> String.valueOf(client.status().problem()).contains("has a voter at " + address(2)));
         first.close();
         start(instance(0, list(2).removing(List.of(address(2)))));
         assertThat(nextId(client)).isEqualTo(2);
@@ -185,10 +178,10 @@ final class ListedGroupTest {
         assertThat(survivor.claims("lock/")).hasSize(1);
         lost.node().orElseThrow().close();
         Matcher file = Pattern.compile("RECOVER-\\w+").matcher("");
-        Eventually.until(
+        until(
                 () -> file.reset(String.valueOf(status(survivor).waitingFor())).find());
-        Files.createFile(folder.resolve("data0").resolve(file.group()));
-        Eventually.until(() -> status(survivor).ready());
+        Files.createFile(rig.path("data0").resolve(file.group()));
+        until(() -> status(survivor).ready());
 
         assertThat(survivor.claims("lock/")).isEmpty();
         assertThat(survivor.counter("ids").get()).isOne();

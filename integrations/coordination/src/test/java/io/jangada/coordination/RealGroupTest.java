@@ -2,12 +2,14 @@ package io.jangada.coordination;
 
 import static io.jangada.coordination.Eventually.hold;
 import static io.jangada.coordination.Eventually.onThread;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.api.RaftNode;
 import io.jangada.api.error.RaftException;
 import io.jangada.ports.FreePorts;
+import io.jangada.rig.Outcomes;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -25,19 +27,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Members with folders and ports, and remote clients. The time to live is too long to end during a test. */
 @Timeout(180)
 @Tag("slow")
 final class RealGroupTest {
-    private final List<String> addresses = FreePorts.addresses(6);
-    private final List<Coordination> started = new ArrayList<>();
-    private final Path folder;
+    @RegisterExtension
+    final RealRig rig = RealRig.overTcp();
 
-    RealGroupTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
+    private final List<String> addresses = rig.addresses(6);
+    private final List<Coordination> started = new ArrayList<>();
 
     @AfterEach
     void close() {
@@ -65,8 +65,8 @@ final class RealGroupTest {
     private CoordinationBuilder member(int self, int members, String data) {
         CoordinationBuilder builder = patient()
                 .newGroupWait(Duration.ZERO)
-                .directory(folder.resolve(data + self))
-                .serveClients(addresses.get(2 + self));
+                .directory(rig.path(data + self))
+                .node(rig::connect).serveClients(addresses.get(2 + self));
         for (int id = 1; id <= members; id++) {
             builder = id == self ? builder.self(id, addresses.get(id - 1)) : builder.peer(id, addresses.get(id - 1));
         }
@@ -124,7 +124,7 @@ final class RealGroupTest {
         CompletableFuture<Long> next = onThread("waiter", () -> takeAndRelease(waiter));
         Eventually.claims(members.get(0), 2);
 
-        Eventually.until(() -> members.stream().anyMatch(member -> {
+        until(() -> members.stream().anyMatch(member -> {
             boolean leads = member.node().orElseThrow().status().raft().leads();
             if (leads) {
                 member.close();
@@ -140,12 +140,8 @@ final class RealGroupTest {
         assertThat(heard.take()).isEqualTo("holder=null");
     }
 
-    private Path backUp(Coordination member) throws IOException {
-        RaftNode<?> node = member.node().orElseThrow();
-        try (InputStream snapshot = node.exportSnapshot(node.takeSnapshot().join())) {
-            Files.copy(snapshot, folder.resolve("backup"));
-        }
-        return folder.resolve("backup");
+    private Path backUp(Coordination member) throws Exception {
+        return Files.write(rig.path("backup"), Outcomes.backUp(member.node().orElseThrow()));
     }
 
     /** The wait after a restore is the time to live, so it is short here, and no step needs a lease to last. */
@@ -211,20 +207,20 @@ final class RealGroupTest {
                 .timeToLive(Duration.ofHours(1))
                 .requestTimeout(Duration.ofMinutes(1))
                 .self(1, addresses.get(0))
-                .directory(folder.resolve(data));
+                .directory(rig.path(data));
     }
 
     @Test
     void aLoneMemberAndARestartedGroupDoNotWait() throws Exception {
         try (Coordination lone = start(withDefaultWait("n"))) {
-            Eventually.until(() -> lone.status().connected());
+            until(() -> lone.status().connected());
         }
         assertThat(takeAndRelease(start(withDefaultWait("n").serveClients(addresses.get(3)))))
                 .isPositive();
         CoordinationBuilder listed = Coordination.builder()
                 .timeToLive(Duration.ofHours(1))
                 .members("127.0.0.1:" + FreePorts.takeRange(101))
-                .directory(folder.resolve("listed"));
+                .directory(rig.path("listed"));
         assertThat(takeAndRelease(start(listed))).isPositive();
     }
 
@@ -241,9 +237,9 @@ final class RealGroupTest {
         }
         start(member(2, 2, "n"));
         try (Coordination again = start(member(1, 2, "n"))) {
-            Eventually.until(() -> again.map("m").get("k") == null);
+            until(() -> again.map("m").get("k") == null);
         }
-        assertThat(folder.resolve("n1/repeated-writes")).doesNotExist();
+        assertThat(rig.path("n1/repeated-writes")).doesNotExist();
     }
 
     @Test

@@ -1,26 +1,29 @@
 package io.jangada.micrometer;
 
+import static io.jangada.rig.Outcomes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.LocalNetwork;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The meters of a host count its groups, and the manual lists them. */
 @Timeout(120)
 class HostMetricsTest {
+    @RegisterExtension
+    final RealRig rig = RealRig.local().inMemory();
+
     private final MeterRegistry registry = new SimpleMeterRegistry();
 
     private double gauge(String name) {
@@ -29,10 +32,7 @@ class HostMetricsTest {
 
     @Test
     void countsTheGroupsByTheirState() throws Exception {
-        try (RaftHost host = RaftHost.builder()
-                        .self(NodeId.of(1), "localhost:10001")
-                        .inMemory()
-                        .network(new LocalNetwork())
+        try (RaftHost host = rig.host(1)
                         .memoryLimit(64 << 20)
                         .start();
                 HostMetrics metrics = new HostMetrics(host::status)) {
@@ -46,16 +46,11 @@ class HostMetricsTest {
                         throw new IllegalStateException("a bug");
                     })
                     .start();
-            CountDownLatch failed = new CountDownLatch(1);
-            broken.onStatusChange(status -> {
-                if (status.health() == NodeStatus.Health.FAILED) {
-                    failed.countDown();
-                }
-            });
+
             broken.propose(new byte[1], Duration.ofMinutes(1))
                     .handle((result, failure) -> failure)
                     .join();
-            failed.await();
+            await(broken, status -> status.health() == NodeStatus.Health.FAILED);
 
             assertThat(gauge("groups.running")).isEqualTo(2);
             assertThat(gauge("groups.leading")).isEqualTo(1);

@@ -1,12 +1,11 @@
 package io.jangada.micrometer;
 
+import static io.jangada.rig.Outcomes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.Jangada;
-import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
-import io.jangada.core.config.Timing;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -17,57 +16,30 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The meters show the work of a group of two nodes. */
 @Timeout(120)
 class JangadaMetricsTest {
     private final MeterRegistry registry = new SimpleMeterRegistry();
-    private final LocalNetwork network = new LocalNetwork();
+
+    @RegisterExtension
+    final RealRig rig = RealRig.local().inMemory();
+
     private final List<RaftNode<Long>> nodes;
 
     JangadaMetricsTest() throws IOException {
-        nodes = List.of(start(1, 2), start(2, 1));
+        nodes = List.of(start(1), start(2));
     }
 
-    private RaftNode<Long> start(int id, int other) throws IOException {
-        return Jangada.<Long>builder((index, term, command) -> index)
-                .self(NodeId.of(id), "localhost:" + (10_000 + id))
-                .peer(NodeId.of(other), "localhost:" + (10_000 + other))
-                .inMemory()
-                .network(network)
-                .start();
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(RaftNode::close);
-    }
-
-    private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(30, TimeUnit.SECONDS);
-    }
-
-    private RaftNode<Long> leader() throws Exception {
-        CompletableFuture<NodeId> leader = new CompletableFuture<>();
-        nodes.get(0).onStatusChange(status -> {
-            if (!status.raft().leader().isNone()) {
-                leader.complete(status.raft().leader());
-            }
-        });
-        RaftNode<Long> elected = nodes.get((int) get(leader).value() - 1);
-        // A busy machine must not cause another election.
-        nodes.forEach(node -> node.reconfigure(settings ->
-                settings.withTiming(Timing.ofMillis(50, 30_000, 45_000)).withRequestTimeout(Duration.ofMinutes(1))));
-        return elected;
+    private RaftNode<Long> start(int id) throws IOException {
+        return rig.start(rig.member(id, 2, (index, term, command) -> index));
     }
 
     private double gauge(String name) {
@@ -84,7 +56,7 @@ class JangadaMetricsTest {
 
     @Test
     void theMetersCountCommands() throws Exception {
-        RaftNode<Long> node = leader();
+        RaftNode<Long> node = StableLeader.await(nodes);
         JangadaMetrics metrics = bind(node, registry);
         long last = 0;
         for (int i = 0; i < 10; i++) {
@@ -117,7 +89,7 @@ class JangadaMetricsTest {
 
     @Test
     void theLeaderHasGaugesForTheOtherMember() throws Exception {
-        RaftNode<Long> node = leader();
+        RaftNode<Long> node = StableLeader.await(nodes);
         CompletableFuture<Meter> added = new CompletableFuture<>();
         registry.config().onMeterAdded(meter -> {
             if (meter.getId().getName().equals("jangada.member.unheard")) {

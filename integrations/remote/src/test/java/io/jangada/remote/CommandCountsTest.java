@@ -2,7 +2,7 @@ package io.jangada.remote;
 
 import static io.jangada.remote.ServedGroup.PATIENT;
 import static io.jangada.remote.ServedGroup.address;
-import static io.jangada.remote.ServedGroup.bytes;
+import static io.jangada.rig.Outcomes.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Counts the tasks, timers and copies of remote commands. */
@@ -29,12 +29,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 class CommandCountsTest {
     private static final int COMMANDS = 60;
 
-    private final ServedGroup group = new ServedGroup(1);
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
+    @RegisterExtension
+    final ServedGroup group = new ServedGroup(1);
 
     @Test
     void commandsOfAClientShareOneTaskAndOneTimer() throws Exception {

@@ -2,9 +2,9 @@ package io.jangada.remote;
 
 import static io.jangada.remote.ServedGroup.PATIENT;
 import static io.jangada.remote.ServedGroup.address;
-import static io.jangada.remote.ServedGroup.bytes;
 import static io.jangada.remote.ServedGroup.clientOf;
 import static io.jangada.remote.ServedGroup.read;
+import static io.jangada.rig.Outcomes.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.model.NodeId;
@@ -26,21 +26,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(300)
 class ExactlyOnceTest {
     private static final int WRITERS = 8;
 
-    private final ServedGroup group = new ServedGroup(3);
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
+    @RegisterExtension
+    final ServedGroup group = new ServedGroup(3);
 
     @Test
     void theNextLeaderReturnsTheResultThatAKilledLeaderCouldNotSend() throws Exception {

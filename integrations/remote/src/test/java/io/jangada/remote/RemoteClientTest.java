@@ -3,10 +3,10 @@ package io.jangada.remote;
 import static io.jangada.remote.ServedGroup.LIMITS;
 import static io.jangada.remote.ServedGroup.PATIENT;
 import static io.jangada.remote.ServedGroup.address;
-import static io.jangada.remote.ServedGroup.bytes;
 import static io.jangada.remote.ServedGroup.clientOf;
-import static io.jangada.remote.ServedGroup.failure;
 import static io.jangada.remote.ServedGroup.read;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,20 +32,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(180)
 class RemoteClientTest {
     private static final Duration SHORT = Duration.ofMillis(100);
 
-    private final ServedGroup group = new ServedGroup(1);
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
+    @RegisterExtension
+    final ServedGroup group = new ServedGroup(1);
 
     @Test
     void aCommandWhoseConnectionIsLostBeforeTheReplyTakesEffectOnce() throws Exception {

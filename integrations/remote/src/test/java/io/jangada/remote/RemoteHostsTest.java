@@ -3,11 +3,11 @@ package io.jangada.remote;
 import static io.jangada.remote.ServedGroup.LIMITS;
 import static io.jangada.remote.ServedGroup.PATIENT;
 import static io.jangada.remote.ServedGroup.address;
-import static io.jangada.remote.ServedGroup.bytes;
 import static io.jangada.remote.ServedGroup.clientOf;
-import static io.jangada.remote.ServedGroup.failure;
 import static io.jangada.remote.ServedGroup.read;
 import static io.jangada.remote.ServedGroup.text;
+import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,9 +43,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Serves one real node under many group ids. The examples and the tests with processes use real hosts. */
 @Timeout(180)
@@ -53,7 +53,8 @@ class RemoteHostsTest {
     private static final GroupId SEVEN = new GroupId(7);
     private static final GroupId EIGHT = new GroupId(8);
 
-    private final ServedGroup group = new ServedGroup(1);
+    @RegisterExtension
+    final ServedGroup group = new ServedGroup(1);
 
     /** A node that can be closed without the real one, and whose reads can wait. */
     private final class Replica extends ForwardingNode<SessionReply<String>> {
@@ -101,11 +102,6 @@ class RemoteHostsTest {
             health = NodeStatus.Health.CLOSED;
             listeners.forEach(listener -> listener.accept(status()));
         }
-    }
-
-    @AfterEach
-    void stop() {
-        group.close();
     }
 
     private RemoteServer host() throws IOException {

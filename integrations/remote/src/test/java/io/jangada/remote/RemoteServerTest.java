@@ -1,10 +1,10 @@
 package io.jangada.remote;
 
 import static io.jangada.remote.ServedGroup.LIMITS;
-import static io.jangada.remote.ServedGroup.bytes;
 import static io.jangada.remote.ServedGroup.clientOf;
 import static io.jangada.remote.ServedGroup.read;
 import static io.jangada.remote.ServedGroup.text;
+import static io.jangada.rig.Outcomes.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,18 +24,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(180)
 class RemoteServerTest {
-    private final ServedGroup group = new ServedGroup(1);
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
+    @RegisterExtension
+    final ServedGroup group = new ServedGroup(1);
 
     private RawClient raw(InetSocketAddress server) throws IOException {
         return group.own(new RawClient(server));

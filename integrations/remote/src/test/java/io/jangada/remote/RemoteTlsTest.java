@@ -1,7 +1,7 @@
 package io.jangada.remote;
 
-import static io.jangada.remote.ServedGroup.bytes;
 import static io.jangada.remote.ServedGroup.clientOf;
+import static io.jangada.rig.Outcomes.bytes;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -26,10 +26,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
@@ -37,18 +37,15 @@ class RemoteTlsTest {
     private static final TestCertificate TRUSTED = TestCertificate.authority("A");
     private static final TestCertificate OTHER = TestCertificate.authority("B");
 
-    private final ServedGroup group = new ServedGroup(1);
+    @RegisterExtension
+    final ServedGroup group = new ServedGroup(1);
+
     private final Path folder;
     private final Path authority;
 
     RemoteTlsTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
         this.authority = Files.writeString(folder.resolve("ca.crt"), TRUSTED.certificatePem());
-    }
-
-    @AfterEach
-    void stop() {
-        group.close();
     }
 
     private RemoteTls tls(TestCertificate signer, String host, boolean mutual) throws IOException {

@@ -2,10 +2,10 @@ package io.jangada.remote;
 
 import static io.jangada.remote.ServedGroup.LIMITS;
 import static io.jangada.remote.ServedGroup.PATIENT;
-import static io.jangada.remote.ServedGroup.bytes;
 import static io.jangada.remote.ServedGroup.clientOf;
 import static io.jangada.remote.ServedGroup.read;
 import static io.jangada.remote.ServedGroup.text;
+import static io.jangada.rig.Outcomes.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.ForwardingNode;
@@ -25,19 +25,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Gives the servers of one node different identities and views, so that no election can change the expected route. */
 @Timeout(180)
 class RoutingTest {
-    private final ServedGroup group = new ServedGroup(1);
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
+    @RegisterExtension
+    final ServedGroup group = new ServedGroup(1);
 
     /** Starts a server that reports this leader, and answers each query with its own identity. */
     private FaultProxy member(int self, int term, int leader) throws IOException {

@@ -1,9 +1,11 @@
 package io.jangada.remote;
 
+import static io.jangada.rig.Outcomes.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.StateMachine;
+import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
@@ -17,14 +19,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Real nodes, each with a server on a port. A command appends a line and returns its number. */
-final class ServedGroup implements AutoCloseable {
+final class ServedGroup extends RealRig {
     /** No attempt times out in a test, unless the test sets a shorter time. */
     static final SessionOptions PATIENT = SessionOptions.DEFAULT
             .withDeadline(Duration.ofSeconds(100))
@@ -39,10 +39,10 @@ final class ServedGroup implements AutoCloseable {
     volatile Consumer<String> onApply = line -> {};
 
     private final Map<Integer, List<String>> lines = new ConcurrentHashMap<>();
-    private final List<AutoCloseable> resources = new CopyOnWriteArrayList<>();
 
     ServedGroup(int nodes) {
-        cluster = TestCluster.ofNumbered(nodes, number -> {
+        super(null);
+        cluster = own(TestCluster.ofNumbered(nodes, number -> {
             List<String> own = new ArrayList<>();
             lines.put(number, own);
             StateMachine<String> machine = new StateMachine<>() {
@@ -64,11 +64,7 @@ final class ServedGroup implements AutoCloseable {
                 }
             };
             return new SessionStateMachine<>(machine, ResultCodec.TEXT);
-        });
-    }
-
-    static byte[] bytes(String text) {
-        return text.getBytes(UTF_8);
+}));
     }
 
     static String text(byte[] bytes) {
@@ -77,10 +73,6 @@ final class ServedGroup implements AutoCloseable {
 
     static String address(InetSocketAddress address) {
         return "127.0.0.1:" + address.getPort();
-    }
-
-    static Throwable failure(CompletableFuture<?> future) {
-        return requireNonNull(future.handle((result, failure) -> failure).join(), "the request has succeeded");
     }
 
     static String read(RemoteClient<String> client, String query) {
@@ -119,22 +111,5 @@ final class ServedGroup implements AutoCloseable {
 
     RemoteClient<String> connect(InetSocketAddress... servers) throws IOException {
         return own(clientOf(servers).connect());
-    }
-
-    /** Closes the resource with this group. */
-    <T extends AutoCloseable> T own(T resource) {
-        resources.add(resource);
-        return resource;
-    }
-
-    @Override
-    public void close() {
-        try (cluster) {
-            for (AutoCloseable resource : resources) {
-                resource.close();
-            }
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -2,15 +2,12 @@ package io.jangada.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.Jangada;
-import io.jangada.LocalNetwork;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateComparison;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +16,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Measures the commands that one comparison displaces, with three members in this process. Phases without comparisons
@@ -32,16 +29,19 @@ final class ComparisonCostTest {
             Duration.ofMillis(Long.getLong("phase.millis", 4_000)).toNanos();
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
+
     private final List<RaftNode<String>> nodes = new ArrayList<>();
     private final Random random = new Random(1);
     private long commands;
     private int comparisons;
 
     @Test
-    void measure(@TempDir Path folder) throws IOException {
-        try (RocksStore store = RocksStore.open(folder.resolve("state"))) {
+    void measure() throws IOException {
+        try (RocksStore store = RocksStore.open(rig.path("state"))) {
             try {
-                start(store, folder);
+                start(store);
                 nodes.get(0).readBarrier().join();
                 report(nodes.get((int) nodes.get(0).status().raft().leader().value() - 1));
             } finally {
@@ -50,22 +50,13 @@ final class ComparisonCostTest {
         }
     }
 
-    private void start(RocksStore store, Path folder) throws IOException {
-        LocalNetwork network = new LocalNetwork();
+    private void start(RocksStore store) throws IOException {
         RocksLogic<String> put = (command, data) -> {
             data.put(Arrays.copyOf(command, Long.BYTES), command);
             return "";
         };
         for (int id = 1; id <= 3; id++) {
-            Jangada<String> builder =
-                    Jangada.builder(store.open(new GroupId(id), put)).self(NodeId.of(id), "h:" + id);
-            for (int peer : List.of(id % 3 + 1, (id + 1) % 3 + 1)) {
-                builder = builder.peer(NodeId.of(peer), "h:" + peer);
-            }
-            nodes.add(builder.network(network)
-                    .directory(folder.resolve("n" + id))
-                    .requestTimeout(LIMIT)
-                    .start());
+            nodes.add(rig.start(rig.member(id, 3, store.open(new GroupId(id), put)).requestTimeout(LIMIT)));
         }
     }
 

@@ -1,26 +1,24 @@
 package io.jangada.rocksdb;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static io.jangada.rocksdb.RocksStateMachineTest.COUNTING;
 import static io.jangada.rocksdb.RocksStateMachineTest.contentOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.LocalNetwork;
 import io.jangada.RaftHost;
 import io.jangada.api.DamagedStateException;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -28,19 +26,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Flips bits in the files of databases and snapshots. */
 @Timeout(180)
 final class RocksDamageTest {
     private static final GroupId GROUP = new GroupId(7);
-    private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private final Path folder;
-
-    RocksDamageTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     private static byte[] value() {
         byte[] value = new byte[5_000];
@@ -78,11 +72,11 @@ final class RocksDamageTest {
 
     @Test
     void aDamagedFileEntersNoSnapshotAndStopsTheMachine() throws IOException {
-        try (RocksStore store = RocksStore.open(folder)) {
+        try (RocksStore store = RocksStore.open(rig.path(""))) {
             long group = 0;
             for (String kind : List.of(".sst", "MANIFEST")) {
                 RocksStateMachine<String> machine = filled(store, ++group);
-                Path file = find(folder.resolve("" + group), kind);
+                Path file = find(rig.path("" + group), kind);
                 flip(file, Files.size(file) - (kind.equals(".sst") ? 10_000 : 5));
                 try (StateSnapshot state = machine.snapshot().orElseThrow()) {
                     assertThatThrownBy(state::files).as(kind).isInstanceOf(DamagedStateException.class);
@@ -95,7 +89,7 @@ final class RocksDamageTest {
     /** Snapshots and backups of release 0.4.0 can have such files. */
     @Test
     void aRestoreRejectsEachFlipThatChangesTheData() throws IOException {
-        try (RocksStore store = RocksStore.open(folder)) {
+        try (RocksStore store = RocksStore.open(rig.path(""))) {
             RocksStateMachine<String> source = filled(store, 1);
             RocksStateMachine<String> target = filled(store, 2);
             Map<String, String> expected = contentOf(source);
@@ -128,12 +122,10 @@ final class RocksDamageTest {
         }
     }
 
-    private RaftHost host(int id, RocksStore store, LocalNetwork network) throws IOException {
-        return RaftHost.builder()
-                .self(NodeId.of(id), "h" + id + ":1")
-                .network(network)
+    private RaftHost host(int id, RocksStore store) throws IOException {
+        return rig.host(id)
                 .segmentBytes(1 << 20)
-                .directory(folder.resolve("raft-" + id))
+
                 .stateMachines(store.stateMachines(COUNTING))
                 .start();
     }
@@ -144,20 +136,20 @@ final class RocksDamageTest {
             node.propose(value(), MINUTE).join();
         }
         try (InputStream backup = node.exportSnapshot(node.takeSnapshot().join())) {
-            Files.copy(backup, folder.resolve("backup"));
+            Files.copy(backup, rig.path("backup"));
         }
-        flip(find(folder.resolve("state-1"), ".sst"), 20_000);
+        flip(find(rig.path("state-1"), ".sst"), 20_000);
         node.propose(value(), MINUTE).join();
         assertThatThrownBy(() -> node.takeSnapshot().join()).hasMessageContaining(advice);
     }
 
     @Test
     void anOnlyReplicaReturnsFromABackup() throws IOException {
-        try (RocksStore store = RocksStore.open(folder.resolve("state-1"));
-                RaftHost host = host(1, store, new LocalNetwork())) {
+        try (RocksStore store = RocksStore.open(rig.path("state-1"));
+                RaftHost host = host(1, store)) {
             damageAfterBackup(host.group(GROUP).start(), "start a new group from a backup");
             RaftNode<?> next = host.group(GroupId.FIRST)
-                    .initialState(folder.resolve("backup"))
+                    .initialState(rig.path("backup"))
                     .start();
             assertThat(next.propose(value(), MINUTE).join()).isEqualTo("11");
         }
@@ -165,22 +157,17 @@ final class RocksDamageTest {
 
     @Test
     void aDeletedDatabaseIsRebuilt() throws IOException {
-        LocalNetwork network = new LocalNetwork();
-        try (RocksStore first = RocksStore.open(folder.resolve("state-1"));
-                RocksStore second = RocksStore.open(folder.resolve("state-2"));
-                RaftHost one = host(1, first, network);
-                RaftHost two = host(2, second, network)) {
-            two.group(GROUP).peer(NodeId.of(1), "h1:1").start();
-            Path database = folder.resolve("state-1").resolve("7");
-            try (RaftNode<?> node = one.group(GROUP).peer(NodeId.of(2), "h2:1").start()) {
+        try (RocksStore first = RocksStore.open(rig.path("state-1"));
+                RocksStore second = RocksStore.open(rig.path("state-2"));
+                RaftHost one = host(1, first);
+                RaftHost two = host(2, second)) {
+            two.group(GROUP).peer(1, rig.address(1)).start();
+            Path database = rig.path("state-1").resolve("7");
+            try (RaftNode<?> node = one.group(GROUP).peer(2, rig.address(2)).start()) {
                 damageAfterBackup(node, "delete " + database);
             }
             assertThatThrownBy(() -> one.group(GROUP).start()).hasMessageContaining("delete " + database);
-            try (Stream<Path> files = Files.walk(database)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            RealRig.delete(database);
             RaftNode<?> node = one.group(GROUP).start();
             assertThat(node.propose(value(), MINUTE).join()).isEqualTo("12");
             assertThat(node.takeSnapshot().join().inFiles()).isTrue();

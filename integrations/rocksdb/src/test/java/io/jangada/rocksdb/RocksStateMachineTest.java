@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.HostBuilder;
-import io.jangada.LocalNetwork;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateSnapshot;
-import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.testkit.conformance.ConformanceSuite;
 import java.io.IOException;
@@ -27,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
@@ -41,6 +41,9 @@ final class RocksStateMachineTest {
     };
 
     private static final GroupId GROUP = new GroupId(7);
+
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     static Map<String, String> contentOf(RocksStateMachine<?> machine) {
         return machine.read(data -> data.scan("", Integer.MAX_VALUE));
@@ -97,10 +100,7 @@ final class RocksStateMachineTest {
         StateSnapshot state = RocksStore.stateOf(Map.of("n", "40"));
         PortableSnapshot.write(state, part);
         try (RocksStore store = RocksStore.open(folder.resolve("state"))) {
-            HostBuilder hosts = RaftHost.builder()
-                    .self(NodeId.of(1), "h1:1")
-                    .network(new LocalNetwork())
-                    .directory(folder.resolve("raft"))
+            HostBuilder hosts = rig.host(1)
                     .stateMachines(store.stateMachines(COUNTING));
             try (RaftHost host = hosts.start()) {
                 RaftNode<?> node = host.group(GROUP).initialState(part).start();

@@ -1,11 +1,12 @@
 package io.jangada.admin.contract;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.LocalNetwork;
-import io.jangada.RaftHost;
-import io.jangada.admin.AdminServer;
+import io.jangada.HostBuilder;
+import io.jangada.admin.AdminHosts;
 import io.jangada.admin.GroupAdmin;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
@@ -14,26 +15,24 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateMachineFactory;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The promises of {@code docs/library/administration.md}, and the rebuild in {@code divergence.md}. */
 @Timeout(240)
 final class AdministrationContractTest {
     private static final GroupId GROUP = new GroupId(7);
-    private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final List<NodeId> HOSTS = List.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
 
     private static final class Count implements StateMachine<Long> {
@@ -63,47 +62,27 @@ final class AdministrationContractTest {
         }
     }
 
-    private final List<RaftHost> hosts = new ArrayList<>();
-    private final List<AdminServer> servers = new ArrayList<>();
     private final Map<NodeId, Count> newestStates = new ConcurrentHashMap<>();
-    private final Path folder;
 
-    AdministrationContractTest(@TempDir Path folder) {
-        this.folder = folder;
-    }
+    @RegisterExtension
+    final RealRig rig = RealRig.local();
 
     private GroupAdmin start(List<NodeId> ids) throws IOException {
-        LocalNetwork network = new LocalNetwork();
+        List<String> endpoints = new ArrayList<>();
         for (NodeId id : ids) {
             StateMachineFactory<Long> factory = group -> {
                 Count state = new Count();
                 newestStates.put(id, state);
                 return state;
             };
-            RaftHost host = RaftHost.builder()
-                    .self(id, "127.0.0.1:" + (10_000 + id.value()))
-                    .directory(folder.resolve("host" + id))
-                    .network(network)
-                    .stateMachines(factory, (group, builder) -> builder.requestTimeout(MINUTE))
-                    .start();
-            hosts.add(host);
-            servers.add(AdminServer.forHost(host).start("127.0.0.1:0"));
+            HostBuilder host = rig.host(id.value()).stateMachines(factory, (group, builder) -> builder.requestTimeout(MINUTE));
+            endpoints.add(AdminHosts.serve(rig, rig.start(host)));
         }
-        return GroupAdmin.of(servers.stream()
-                .map(server -> "127.0.0.1:" + server.address().getPort())
-                .toList());
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        for (AdminServer server : servers) {
-            server.close();
-        }
-        hosts.forEach(RaftHost::close);
+        return GroupAdmin.of(endpoints);
     }
 
     private Object count(GroupId group) throws Exception {
-        return hosts.get(0).node(group).orElseThrow().propose(new byte[1]).get();
+        return rig.latestHost(1).node(group).orElseThrow().propose(new byte[1]).get();
     }
 
     @Test
@@ -111,7 +90,7 @@ final class AdministrationContractTest {
         GroupAdmin admin = start(HOSTS.subList(0, 1));
         admin.create(GROUP, HOSTS.subList(0, 1));
         count(GROUP);
-        Path backup = folder.resolve("7.snapshot");
+        Path backup = rig.path("7.snapshot");
         admin.download(GROUP, backup);
         assertThat(count(GROUP)).isEqualTo(2L);
         admin.rollBack(GROUP, backup);
@@ -128,11 +107,9 @@ final class AdministrationContractTest {
         GroupAdmin admin = start(HOSTS);
         admin.create(GROUP, HOSTS);
         count(GROUP);
-        RaftNode<?> wrong = hosts.get(2).node(GROUP).orElseThrow();
+        RaftNode<?> wrong = rig.latestHost(3).node(GROUP).orElseThrow();
         Count state = requireNonNull(newestStates.get(NodeId.of(3)));
-        while (!hosts.stream().allMatch(host -> host.unreadyGroups().isEmpty())) {
-            Thread.sleep(5);
-        }
+        until(() -> HOSTS.stream().allMatch(id -> rig.latestHost(id.value()).unreadyGroups().isEmpty()));
         admin.transferLeadership(GROUP, NodeId.of(1));
         wrong.read(() -> state.count = 100).get();
         assertThat(admin.compare(GROUP).suspects()).containsExactly(NodeId.of(3));

@@ -1,33 +1,36 @@
 package io.jangada.micrometer.contract;
 
+import static io.jangada.rig.Outcomes.MINUTE;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
-import io.jangada.LocalNetwork;
 import io.jangada.RaftHost;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.SnapshotFailedException;
-import io.jangada.core.config.Timing;
-import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.micrometer.HostMetrics;
 import io.jangada.micrometer.JangadaMetrics;
+import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The names, types and tags of the meters in {@code docs/library/observing.md}, on which dashboards depend. */
 @Timeout(180)
 final class MetersContractTest {
+    @RegisterExtension
+    final RealRig rig = RealRig.local().inMemory();
+
     private final MeterRegistry registry = new SimpleMeterRegistry();
 
     /** Asserts that each name, without {@code jangada.}, has a meter of this type. */
@@ -43,20 +46,9 @@ final class MetersContractTest {
         return registry.get("jangada." + name).gauge().value();
     }
 
-    private static void until(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(5);
-        }
-    }
-
     @Test
     void aNodeHasTheseMeters() throws Exception {
-        Duration minute = Duration.ofMinutes(1);
-        RaftNode<Long> node = Jangada.<Long>builder((index, term, command) -> index)
-                .self(1, "127.0.0.1:0")
-                .inMemory()
-                .requestTimeout(minute)
-                .start();
+        RaftNode<Long> node = rig.start(Jangada.<Long>builder((index, term, command) -> index).self(1, "127.0.0.1:0").inMemory().requestTimeout(MINUTE));
         try (JangadaMetrics metrics = new JangadaMetrics(node)) {
             metrics.bindTo(registry);
             long index = node.propose(new byte[1]).get();
@@ -90,31 +82,24 @@ final class MetersContractTest {
 
             node.close();
             until(() -> gauge("running") == 0 && gauge("ready") == 0);
-        } finally {
-            node.close();
         }
     }
 
-    private static Jangada<Long> member(long id, LocalNetwork network) {
-        return Jangada.<Long>builder((index, term, command) -> index)
-                .self(id, "127.0.0.1:" + (10_000 + id))
-                .inMemory()
-                .network(network)
-                .timing(Timing.ofMillis(50, 30_000, 45_000));
+    private Jangada<Long> member(long id) {
+        return rig.<Long>node(id, (index, term, command) -> index).timing(StableLeader.PATIENT);
     }
 
     @Test
     void metersOfMembersRolesAndMessagesHaveTags() throws Exception {
-        Duration minute = Duration.ofMinutes(1);
-        LocalNetwork network = new LocalNetwork();
-        try (RaftNode<Long> first = member(1, network).start();
-                RaftNode<Long> second = member(2, network).join().start();
+        
+        try (RaftNode<Long> first = member(1).start();
+                RaftNode<Long> second = member(2).join().start();
                 JangadaMetrics metrics = new JangadaMetrics(second)) {
             metrics.bindTo(registry);
-            MembershipStep add = new MembershipStep.AddVoter(NodeId.of(2), MemberInfo.at("127.0.0.1:10002"));
-            first.barrier(minute).get();
-            first.changeMembership(MembershipChange.of(add), minute).get();
-            first.transferLeadership(NodeId.of(2), minute).get();
+            MembershipStep add = new MembershipStep.AddVoter(NodeId.of(2), rig.info(2));
+            first.barrier(MINUTE).get();
+            first.changeMembership(MembershipChange.of(add), MINUTE).get();
+            first.transferLeadership(NodeId.of(2), MINUTE).get();
             for (String name : List.of("missing", "unheard", "snapshot")) {
                 until(() -> registry.find("jangada.member." + name)
                                 .tag("member", "1")
@@ -133,10 +118,7 @@ final class MetersContractTest {
 
     @Test
     void aHostHasTheseMeters() throws Exception {
-        try (RaftHost host = RaftHost.builder()
-                        .self(NodeId.of(1), "127.0.0.1:10001")
-                        .inMemory()
-                        .network(new LocalNetwork())
+        try (RaftHost host = rig.host(1)
                         .start();
                 HostMetrics metrics = new HostMetrics(host::status)) {
             metrics.bindTo(registry);

@@ -1,12 +1,10 @@
 package io.jangada.objects.contract;
 
 import static io.jangada.objects.contract.ObjectInstances.add;
-import static io.jangada.objects.contract.ObjectInstances.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.error.CommandRejectedException;
-import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.objects.Command;
@@ -14,13 +12,12 @@ import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.StoredName;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The promises of {@code docs/library/objects/deprecated-mode.md}. Stored names let two releases share a JVM. */
 @Timeout(180)
@@ -61,11 +58,8 @@ final class EvolutionContractTest {
         }
     }
 
-    private final ObjectInstances instances;
-
-    EvolutionContractTest(@TempDir Path folder) {
-        instances = new ObjectInstances(folder);
-    }
+    @RegisterExtension
+    final ObjectInstances instances = new ObjectInstances();
 
     private Replicated<Bank> first(int member) throws IOException {
         return instances.start(member, Replicated.builder(Bank::new).commands(Book.class));
@@ -91,7 +85,7 @@ final class EvolutionContractTest {
     void additionsAreRejectedUntilAllMembersHaveThemAndARollbackWorksUntilThen() throws Exception {
         try (Replicated<Bank> old = first(1)) {
             try (Replicated<Bank> other = first(2)) {
-                add(old, new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.at(address(2))));
+                add(old, new MembershipStep.AddLearner(NodeId.of(2), instances.info(2)));
                 assertThat(other.execute(new Book(1)).get()).isEqualTo(1);
             }
             try (Replicated<NextBank> upgraded = second(2)) {

@@ -1,14 +1,12 @@
 package io.jangada.objects.contract;
 
 import static io.jangada.objects.contract.ObjectInstances.add;
-import static io.jangada.objects.contract.ObjectInstances.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.NodeEvent;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.error.RaftException;
-import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.objects.Command;
@@ -17,7 +15,6 @@ import io.jangada.objects.CommandFailedException;
 import io.jangada.objects.OutboxListener;
 import io.jangada.objects.Replicated;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The promises of {@code docs/library/objects/deprecated-mode.md}. */
 @Timeout(180)
@@ -64,11 +61,8 @@ final class ObjectsContractTest {
     private record Event(long id, String line) {}
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
-    private final ObjectInstances instances;
-
-    ObjectsContractTest(@TempDir Path folder) {
-        instances = new ObjectInstances(folder);
-    }
+    @RegisterExtension
+    final ObjectInstances instances = new ObjectInstances();
 
     private static Replicated.Builder<Diary> diary(OutboxListener<String> listener) {
         return Replicated.builder(Diary::new).commands(Write.class, Draw.class).onEvent(String.class, listener);
@@ -82,7 +76,7 @@ final class ObjectsContractTest {
     void allMembersGetTheSameTimeAndRandomNumbers() throws Exception {
         try (Replicated<Diary> first = instances.start(1, diary());
                 Replicated<Diary> second = instances.start(2, diary())) {
-            add(first, new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.at(address(2))));
+            add(first, new MembershipStep.AddLearner(NodeId.of(2), instances.info(2)));
             List<String> drawn = List.of(
                     first.execute(new Draw()).get(), second.execute(new Draw()).get());
             assertThat(drawn).doesNotHaveDuplicates();
@@ -143,7 +137,7 @@ final class ObjectsContractTest {
                     attempted.complete(id);
                     throw new IOException("the mail server is unreachable");
                 }))) {
-            add(first, new MembershipStep.AddVoter(NodeId.of(2), MemberInfo.at(address(2))));
+            add(first, new MembershipStep.AddVoter(NodeId.of(2), instances.info(2)));
             second.execute(new Write("a")).get();
             long id = attempted.get();
             assertThat(events).isEmpty();

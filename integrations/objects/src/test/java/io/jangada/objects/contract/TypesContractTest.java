@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -33,7 +32,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The promises of {@code docs/library/objects/deprecated-mode.md}. */
 @Timeout(180)
@@ -141,11 +140,8 @@ final class TypesContractTest {
         }
     }
 
-    private final ObjectInstances instances;
-
-    TypesContractTest(@TempDir Path folder) {
-        instances = new ObjectInstances(folder);
-    }
+    @RegisterExtension
+    final ObjectInstances instances = new ObjectInstances();
 
     private Replicated<Store> start() throws IOException {
         return instances.start(

@@ -1,7 +1,7 @@
 package io.jangada.objects.transactional;
 
 import static io.jangada.objects.transactional.EarlierShop.ORDERS;
-import static io.jangada.objects.transactional.ObjectGroup.await;
+import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -112,20 +112,20 @@ final class BackupConversionTest {
     @Deprecated
     void aGroupMovesWithItsOpenEventsAndCanGoBack() throws IOException {
         NavigableMap<Long, Order> ofOldGroup = new ConcurrentSkipListMap<>();
-        try (ObjectGroup old = new ObjectGroup(folder.resolve("old"), 3)) {
+        try (ObjectGroup old = new ObjectGroup(3)) {
             EarlierShop.fill(
                     old.startAll(() -> EarlierShop.builder(ofOldGroup::put).deliverEventsWhile(() -> false)));
             EarlierShop.export(old.member((old.leader() + 1) % 3).node(), backup);
             old.stopAll();
 
             shop().convertBackup(backup, converted);
-            try (ObjectGroup group = new ObjectGroup(folder.resolve("new"), 3)) {
+            try (ObjectGroup group = new ObjectGroup(3)) {
                 assertHasAllData(startConverted(group));
                 assertThat(group.<Shop>member(1)
                                 .execute(new Place(ORDERS.get(1)))
                                 .join())
                         .isEqualTo(4);
-                await(() -> delivered.size() == 4);
+                until(() -> delivered.size() == 4);
                 assertThat(delivered.values())
                         .containsExactly(ORDERS.get(0), ORDERS.get(1), ORDERS.get(2), ORDERS.get(1));
                 group.stopAll();
@@ -143,7 +143,7 @@ final class BackupConversionTest {
 
             Replicated<EarlierShop> back = old.startAll(() -> EarlierShop.builder(ofOldGroup::put));
             assertThat(back.read(shop -> shop.orders).join()).isEqualTo(ORDERS);
-            await(() -> ofOldGroup.size() == 3);
+            until(() -> ofOldGroup.size() == 3);
             assertThat(delivered.headMap(delivered.lastKey())).isEqualTo(ofOldGroup);
         }
     }
@@ -152,7 +152,7 @@ final class BackupConversionTest {
     void aBackupOfRelease060ContinuesWithItsIdsAndIndexes() throws IOException {
         copyBackupOfRelease();
         shop().convertBackup(backup, converted);
-        try (ObjectGroup group = new ObjectGroup(folder, 1);
+        try (ObjectGroup group = new ObjectGroup(1);
                 InputStream in = Files.newInputStream(backup)) {
             SnapshotMeta old = PortableSnapshot.open(in).meta();
             Replicated<Shop> shop = startConverted(group);
@@ -160,7 +160,7 @@ final class BackupConversionTest {
             assertThat(shop.node().status().appliedIndex()).isGreaterThan(old.index());
             assertThat(shop.node().status().raft().term()).isGreaterThan(old.term());
             shop.execute(new Place(ORDERS.get(0))).join();
-            await(() -> delivered.size() == 3);
+            until(() -> delivered.size() == 3);
             assertThat(delivered.firstKey()).isEqualTo(1_799_027_723_149_000L);
             assertThat(delivered.values()).containsExactly(ORDERS.get(1), ORDERS.get(2), ORDERS.get(0));
         }
@@ -197,7 +197,7 @@ final class BackupConversionTest {
     @Test
     @Deprecated
     void anUnusedGroupConvertsAndASharedObjectIsRefused() throws IOException {
-        try (ObjectGroup old = new ObjectGroup(folder.resolve("old"), 1)) {
+        try (ObjectGroup old = new ObjectGroup(1)) {
             Replicated<EarlierShop> shop = old.start(0, EarlierShop.builder((id, event) -> {}));
             EarlierShop.export(shop.node(), folder.resolve("unused"));
             shop().convertBackup(folder.resolve("unused"), folder.resolve("unused.converted"));
@@ -212,9 +212,9 @@ final class BackupConversionTest {
     @Test
     @Deprecated
     void theLastIdIsKeptWithoutOpenEvents() throws IOException {
-        try (ObjectGroup old = new ObjectGroup(folder.resolve("old"), 1)) {
+        try (ObjectGroup old = new ObjectGroup(1)) {
             EarlierShop.fill(old.start(0, EarlierShop.builder(delivered::put)));
-            await(() -> delivered.size() == 3);
+            until(() -> delivered.size() == 3);
             EarlierShop.export(old.start(0, EarlierShop.builder(delivered::put)).node(), backup);
         }
         Replicated.transactional(Shop::new).convertBackup(backup, converted);

@@ -12,7 +12,6 @@ import io.jangada.objects.ReplicatedClient;
 import io.jangada.objects.Table;
 import io.jangada.ports.FreePorts;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,10 +30,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The copy of a collection behaves like the original, or the command that stores it is rejected. */
 @Timeout(180)
@@ -162,22 +160,17 @@ final class CollectionCopiesTest {
         }
     }
 
-    private final ObjectGroup group;
+    @RegisterExtension
+    final ObjectGroup group = new ObjectGroup(1);
     private final List<String> served = FreePorts.addresses(1);
     private final Replicated<Venue> venue;
 
-    CollectionCopiesTest(@TempDir Path folder) throws IOException {
-        group = new ObjectGroup(folder, 1);
+    CollectionCopiesTest() throws IOException {
         venue = group.start(
                 0,
                 Replicated.transactional(Venue::new)
                         .commands(Book.class, Rank.class, Header.class, Store.class)
                         .serve(served.get(0)));
-    }
-
-    @AfterEach
-    void stop() {
-        group.close();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.jangada.objects.transactional;
 
-import static io.jangada.objects.transactional.ObjectGroup.await;
 import static io.jangada.objects.transactional.ObjectGroup.failureOf;
+import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +13,6 @@ import io.jangada.objects.Replicated;
 import io.jangada.objects.Table;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -44,24 +43,15 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three services in ordinary Java, with hash tables, views and classes that are not final. */
 @Timeout(180)
 final class DraftServicesTest {
-    private final ObjectGroup group;
-
-    DraftServicesTest(@TempDir Path folder) {
-        group = new ObjectGroup(folder, 1);
-    }
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
+    @RegisterExtension
+    final ObjectGroup group = new ObjectGroup(1);
 
     static class FirstDraft {
         record Mail(Pattern pattern) {}
@@ -304,7 +294,7 @@ final class DraftServicesTest {
         seats.execute(new Reserve("Hamlet", Set.of(new Seat("B", 1)), Duration.ofMillis(50)))
                 .join();
 
-        await(() -> seats.read(state -> state.holds.size()).join() == 1);
+        until(() -> seats.read(state -> state.holds.size()).join() == 1);
         Show show =
                 seats.read(state -> requireNonNull(state.shows.get("Hamlet"))).join();
         assertThat(show.taken.keySet()).isEqualTo(two);
@@ -370,7 +360,7 @@ final class DraftServicesTest {
                 .join();
 
         assertThat(flag.labels).isEqualTo(Map.of("team", "ui", "tier", "1"));
-        await(() -> flag.equals(cache.get("dark")) && events.contains(new Changed("dark", 1)));
+        until(() -> flag.equals(cache.get("dark")) && events.contains(new Changed("dark", 1)));
         assertThat(requireNonNull(cache.get("dark")).rules)
                 .allMatch(rule -> rule.matches("ana") || rule.matches("a@x"));
     }

@@ -1,7 +1,8 @@
 package io.jangada.objects.transactional;
 
-import static io.jangada.objects.transactional.ObjectGroup.await;
 import static io.jangada.objects.transactional.ObjectGroup.failureOf;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +12,6 @@ import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.Table;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -31,11 +31,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Code that is correct on a local object gives the same result in a group, or is rejected. */
 @Tag("slow")
@@ -166,16 +165,8 @@ final class OrdinaryCodeTest {
         }
     }
 
-    private final ObjectGroup group;
-
-    OrdinaryCodeTest(@TempDir Path folder) {
-        group = new ObjectGroup(folder, 1);
-    }
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
+    @RegisterExtension
+    final ObjectGroup group = new ObjectGroup(1);
 
     private static Replicated.Builder<Board> builder() {
         return Replicated.transactional(Board::new)
@@ -229,20 +220,20 @@ final class OrdinaryCodeTest {
         Map<Integer, String> cache = new ConcurrentHashMap<>();
         Replicated<Board> board = group.start(
                 0, builder().onRowChange(state -> state.names, (key, name) -> cache.compute(key, (any, old) -> name)));
-        await(() -> cache.equals(Map.of(1, "ana", 2, "bo", 3, "cy")));
+        until(() -> cache.equals(Map.of(1, "ana", 2, "bo", 3, "cy")));
 
         board.execute(new Remove(2)).join();
 
-        await(() -> cache.equals(Map.of(1, "ana", 3, "cy")));
+        until(() -> cache.equals(Map.of(1, "ana", 3, "cy")));
     }
 
     @Test
     void commandsPastTheirDeadlineDoNotRunAndDelayNoLaterOne() throws IOException {
         Replicated<Board> board =
                 group.start(0, builder().options(options -> options.withDeadline(Duration.ofSeconds(1))));
-        await(() -> succeeds(board.execute(new Remove(0))));
+        until(() -> succeeds(board.execute(new Remove(0))));
         CompletableFuture<Boolean> first = board.execute(new Hang());
-        await(() -> HANGS.get() == 1);
+        until(() -> HANGS.get() == 1);
         assertThat(List.of(first, board.execute(new Hang()), board.execute(new Remove(1))))
                 .noneMatch(OrdinaryCodeTest::succeeds);
         // The second deadline passes after those of the earlier commands, whenever they have reached the log.
@@ -251,7 +242,7 @@ final class OrdinaryCodeTest {
 
         RELEASE.complete(true);
 
-        await(() -> succeeds(board.execute(new Remove(0))));
+        until(() -> succeeds(board.execute(new Remove(0))));
         assertThat(HANGS).hasValue(1);
         assertThat(board.read(state -> requireNonNull(state.names.get(1))).join())
                 .isEqualTo("ana");

@@ -1,7 +1,7 @@
 package io.jangada.objects.transactional;
 
-import static io.jangada.objects.transactional.ObjectGroup.await;
 import static io.jangada.objects.transactional.ObjectGroup.failureOf;
+import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,17 +14,15 @@ import io.jangada.objects.ReplicatedClient;
 import io.jangada.objects.Table;
 import io.jangada.ports.FreePorts;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two releases of a shop use the same folder in turn. */
 @Timeout(180)
@@ -228,17 +226,9 @@ final class RollbackTest {
         }
     }
 
-    private final ObjectGroup group;
+    @RegisterExtension
+    final ObjectGroup group = new ObjectGroup(1);
     private final List<Two.Paid> paid = new CopyOnWriteArrayList<>();
-
-    RollbackTest(@TempDir Path folder) {
-        group = new ObjectGroup(folder, 1);
-    }
-
-    @AfterEach
-    void stop() {
-        group.close();
-    }
 
     private static Replicated.Builder<One.Shop> one() {
         return Replicated.transactional(One.Shop::new).commands(One.Buy.class, One.DoubleLines.class);
@@ -293,14 +283,14 @@ final class RollbackTest {
         assertThat(failureOf(older.execute(new One.Buy(2)))).hasMessageContaining("orders[].cents");
         assertThat(failureOf(older.read(shop -> requireNonNull(shop.orders.get(1)))))
                 .isInstanceOf(CommandRejectedException.class);
-        await(() -> System.currentTimeMillis() > dueMillis);
+        until(() -> System.currentTimeMillis() > dueMillis);
         assertThat(older.execute(new One.Buy(3)).join()).isEqualTo(1);
         assertThat(older.pendingEvents(9).join())
                 .extracting(Replicated.PendingEvent::type)
                 .containsExactly("Paid");
 
         Replicated<Two.Shop> again = group.start(0, two());
-        await(() -> !paid.isEmpty()
+        until(() -> !paid.isEmpty()
                 && again.read(shop -> shop.settings.containsKey("reminders")).join());
         assertThat(paid).containsOnly(new Two.Paid(1));
         assertThat(again.read(shop -> requireNonNull(shop.settings.get("reminders")))
@@ -321,7 +311,7 @@ final class RollbackTest {
         Replicated<One.Shop> older =
                 group.start(0, one().commands(Announce.class).onEvent(Announce.class, (id, event) -> ids.add(id)));
         older.execute(new Announce("open")).join();
-        await(() -> ids.size() == 1 && older.pendingEvents(9).join().size() == 3);
+        until(() -> ids.size() == 1 && older.pendingEvents(9).join().size() == 3);
         assertThat(older.dropEvent(older.pendingEvents(9).join().get(1).id()).join())
                 .isTrue();
         older.node().takeSnapshot().join();
@@ -331,7 +321,7 @@ final class RollbackTest {
                     ids.add(id);
                     paid.add(event);
                 }));
-        await(() -> again.pendingEvents(9).join().isEmpty());
+        until(() -> again.pendingEvents(9).join().isEmpty());
         assertThat(paid).containsExactly(new Two.Paid(1), new Two.Paid(9));
         assertThat(ids).isSorted().doesNotHaveDuplicates();
     }

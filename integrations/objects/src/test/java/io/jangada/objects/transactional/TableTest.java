@@ -8,7 +8,6 @@ import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.Table;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +18,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Compares a table with a {@link TreeMap}, alone and in a group. */
 final class TableTest {
@@ -78,10 +76,10 @@ final class TableTest {
     }
 
     @Test
-    void behavesAsATreeMap(@TempDir Path folder) throws IOException {
+    void behavesAsATreeMap() throws IOException {
         NavigableMap<Integer, Integer> expected = new TreeMap<>();
         NavigableMap<Integer, Integer> alone = new Table<>();
-        try (ObjectGroup group = new ObjectGroup(folder, 1)) {
+        try (ObjectGroup group = new ObjectGroup(1)) {
             Replicated<Numbers> numbers = group.start(
                     0,
                     Replicated.transactional(() -> new Numbers(new Table<>(), new Table<>()))

@@ -1,7 +1,7 @@
 package io.jangada.objects.transactional;
 
-import static io.jangada.objects.transactional.ObjectGroup.await;
 import static io.jangada.objects.transactional.ObjectGroup.failureOf;
+import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,7 +20,6 @@ import io.jangada.ports.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,11 +35,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Failures, limits, timers and listeners, with real members. */
 @Tag("slow")
@@ -121,21 +119,10 @@ final class TransactionTest {
         }
     }
 
-    private final Path folder;
-    private final ObjectGroup one;
-    private final ObjectGroup three;
-
-    TransactionTest(@TempDir Path folder) {
-        this.folder = folder;
-        this.one = new ObjectGroup(folder.resolve("one"), 1);
-        this.three = new ObjectGroup(folder.resolve("three"), 3);
-    }
-
-    @AfterEach
-    void stop() {
-        one.close();
-        three.close();
-    }
+    @RegisterExtension
+    final ObjectGroup one = new ObjectGroup(1);
+    @RegisterExtension
+    final ObjectGroup three = new ObjectGroup(3);
 
     private static Replicated.Builder<Bank> builder() {
         return Replicated.transactional(Bank::new)
@@ -201,7 +188,7 @@ final class TransactionTest {
         assertThat(bank.read(new Names()).join()).containsExactly("ana");
         assertThat(count(bank)).isEqualTo(2);
         bank.execute(script((state, context) -> context.emit("last"))).join();
-        await(() -> events.contains("last"));
+        until(() -> events.contains("last"));
         assertThat(events).containsOnly("last");
         three.assertEqualReplicas();
     }
@@ -250,9 +237,9 @@ final class TransactionTest {
             release.join();
         });
         one.start(0, builder()).execute(fatal);
-        await(() -> runs.get() == 1);
+        until(() -> runs.get() == 1);
         one.start(0, builder());
-        await(() -> runs.get() == 2);
+        until(() -> runs.get() == 2);
 
         Replicated<Bank> third = one.start(0, builder());
 
@@ -369,7 +356,7 @@ final class TransactionTest {
 
         Replicated<Bank> bank = one.start(0, builder());
 
-        await(() -> bank.read(new Names()).join().contains("last"));
+        until(() -> bank.read(new Names()).join().contains("last"));
         bank.execute(script((state, context) -> assertThat(List.of("a", "b", "c", "d", "e"))
                         .filteredOn(context::cancel)
                         .containsExactly("c")))
@@ -388,7 +375,7 @@ final class TransactionTest {
         Replicated<Bank> bank = three.member(0);
         List.of("ana", "bo", "ana")
                 .forEach(name -> bank.execute(new Deposit(name, 2)).join());
-        await(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "bo", 2L)::equals));
+        until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "bo", 2L)::equals));
         byte[] backup;
         try (InputStream in =
                 bank.node().exportSnapshot(bank.node().takeSnapshot().join())) {
@@ -397,14 +384,14 @@ final class TransactionTest {
 
         bank.execute(script((state, context) -> state.accounts.remove("bo"))).join();
         bank.execute(new Deposit("cy", 1)).join();
-        await(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "cy", 1L)::equals));
-        await(() -> counts.equals(Map.of(1, 4L, 2, 4L, 3, 4L)));
+        until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "cy", 1L)::equals));
+        until(() -> counts.equals(Map.of(1, 4L, 2, 4L, 3, 4L)));
 
         three.member(three.leader()).node().restoreSnapshot(new ByteArrayInputStream(backup), Duration.ofMinutes(1));
-        await(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "bo", 2L)::equals));
+        until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "bo", 2L)::equals));
         assertThat(three.<Bank>member(1).execute(new Deposit("bo", 1)).join()).isEqualTo(3);
         three.start(2, mirrored(mirrors, counts));
-        await(() -> mirrors.get(3).equals(Map.of("ana", 4L, "bo", 3L)));
+        until(() -> mirrors.get(3).equals(Map.of("ana", 4L, "bo", 3L)));
     }
 
     private static Replicated.Builder<Bank> mirrored(List<Map<String, Long>> mirrors, Map<Integer, Long> counts) {
@@ -442,7 +429,7 @@ final class TransactionTest {
         assertThat(bank.dropEvent(first.id()).join()).isTrue();
         assertThat(bank.dropEvent(first.id()).join()).isFalse();
 
-        await(() -> bank.pendingEvents(1).join().isEmpty());
+        until(() -> bank.pendingEvents(1).join().isEmpty());
         assertThat(delivered).hasSize(32).containsOnly("x");
     }
 
@@ -491,7 +478,7 @@ final class TransactionTest {
                         .join())
                 .isEqualTo(2);
 
-        try (ObjectGroup other = new ObjectGroup(folder.resolve("other"), 1)) {
+        try (ObjectGroup other = new ObjectGroup(1)) {
             other.start(0, Replicated.transactional(Counter::new).commands(Add.class))
                     .execute(new Add())
                     .join();
