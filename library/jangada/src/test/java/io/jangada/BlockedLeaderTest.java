@@ -45,7 +45,6 @@ class BlockedLeaderTest {
         for (int id = 1; id <= 3; id++) {
             nodes.add(rig.start(rig.node(id, machines.get(id - 1))
                     .membership(Membership.ofVoters(members))
-
                     .timing(Timing.ofMillis(10, TIMEOUT_MILLIS / 2, TIMEOUT_MILLIS))));
         }
         RaftNode<String> first = nodes.get(0);

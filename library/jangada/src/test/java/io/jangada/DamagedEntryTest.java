@@ -55,10 +55,8 @@ class DamagedEntryTest {
         for (int id = 1; id <= 3; id++) {
             nodes.add(rig.start(rig.node(id, machines.get(id - 1))
                     .membership(Membership.ofVoters(members))
-
                     .limits(Limits.DEFAULT.withMaxTailBytes(1))
-                    .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0))
-                    ));
+                    .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0))));
         }
         nodes.forEach(node -> node.readBarrier().join());
     }

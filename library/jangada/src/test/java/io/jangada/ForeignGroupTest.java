@@ -35,8 +35,8 @@ class ForeignGroupTest {
     private static final class Words implements StateMachine<Integer> {
         private final List<String> words = new ArrayList<>();
 
-    @RegisterExtension
-    final RealRig rig = RealRig.overTcp();
+        @RegisterExtension
+        final RealRig rig = RealRig.overTcp();
 
         @Override
         public synchronized Integer apply(long index, long term, byte[] command) {
@@ -53,10 +53,8 @@ class ForeignGroupTest {
         return node.status().raft().currentMembership();
     }
 
-    private RaftNode<Integer> startAlone(Words machine, int id, String word)
-            throws Exception {
-        RaftNode<Integer> node = rig.node(id, machine)
-                .start();
+    private RaftNode<Integer> startAlone(Words machine, int id, String word) throws Exception {
+        RaftNode<Integer> node = rig.node(id, machine).start();
         await(node, status -> status.raft().currentMembership().identity() != 0);
         for (int i = 0; i < 5; i++) {
             get(node.propose(word.getBytes(StandardCharsets.UTF_8)));
@@ -69,14 +67,16 @@ class ForeignGroupTest {
         Words atOne = new Words();
         Words atTwo = new Words();
 
-        try (RaftNode<Integer> one = startAlone(
-                atOne, 1, "one")) {
+        try (RaftNode<Integer> one = startAlone(atOne, 1, "one")) {
             try (RaftNode<Integer> two = startAlone(atTwo, 2, "two")) {
                 // Gives this group the later term: a node follows a leader with a later term.
                 for (long next = one.status().raft().term() + 1; next <= 4; next++) {
                     long term = next;
                     get(one.stepDown());
-                    await(one, status -> status.raft().term() >= term && status.raft().leads());
+                    await(
+                            one,
+                            status -> status.raft().term() >= term
+                                    && status.raft().leads());
                 }
                 MembershipStep add = new MembershipStep.AddVoter(TWO, rig.info(2));
                 // The timeout covers many heartbeats and several attempts to connect.
@@ -88,8 +88,8 @@ class ForeignGroupTest {
                 assertThat(get(one.read(atOne::words))).containsOnly("one", "more");
             }
             Words fresh = new Words();
-            try (RaftNode<Integer> two = rig.node(2, fresh).directory(rig.path("empty")).join()
-                    .start()) {
+            try (RaftNode<Integer> two =
+                    rig.node(2, fresh).directory(rig.path("empty")).join().start()) {
                 await(one, status -> status.raft().currentMembership().voters().contains(TWO));
                 assertThat(get(two.read(fresh::words))).isEqualTo(atOne.words());
                 assertThat(membership(two).identity()).isEqualTo(membership(one).identity());

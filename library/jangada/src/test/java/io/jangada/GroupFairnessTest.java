@@ -74,14 +74,15 @@ class GroupFairnessTest {
         }
         writing.await();
 
-        RaftNode<String> leader =
-                RealRig.group(host, MODEST, new Lines()).start();
+        RaftNode<String> leader = RealRig.group(host, MODEST, new Lines()).start();
         for (int i = 0; i < 20; i++) {
             leader.propose(new byte[30_000]).join();
         }
         leader.takeSnapshot().join();
-        RaftNode<String> follower =
-                start(2).group(MODEST, new Lines()).requestTimeout(MINUTE).join().start();
+        RaftNode<String> follower = start(2).group(MODEST, new Lines())
+                .requestTimeout(MINUTE)
+                .join()
+                .start();
         change(leader, new MembershipStep.AddVoter(NodeId.of(2), rig.info(2)));
         assertThat(follower.propose(new byte[1]).join()).isEqualTo("21");
     }
@@ -91,9 +92,8 @@ class GroupFairnessTest {
         RaftHost host = start(1);
         List<RaftNode<Long>> greedy = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            RaftNode<Long> node = counting(host, new GroupId(id))
-                    .peer(2, rig.address(2))
-                    .start();
+            RaftNode<Long> node =
+                    counting(host, new GroupId(id)).peer(2, rig.address(2)).start();
             greedy.add(node);
             List<CompletableFuture<Long>> results = node.proposeAll(Collections.nCopies(100, COMMAND));
             assertThat(results.get(0)).isNotDone();

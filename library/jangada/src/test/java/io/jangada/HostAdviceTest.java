@@ -90,8 +90,10 @@ class HostAdviceTest {
     @Test
     void aRemovedSingleNodeNeedsANewId() throws Exception {
         try (RealRig local = RealRig.local().inMemory();
- RaftNode<String> stays = local.node(1, new Lines()).timing(TIMING).start();
- RaftNode<String> leaves = local.node(2, new Lines()).timing(TIMING).join().start()) {
+                RaftNode<String> stays =
+                        local.node(1, new Lines()).timing(TIMING).start();
+                RaftNode<String> leaves =
+                        local.node(2, new Lines()).timing(TIMING).join().start()) {
             change(stays, new MembershipStep.AddVoter(SECOND, local.info(2)));
             leaves.propose(new byte[1]).join();
             change(stays, new MembershipStep.Remove(SECOND));

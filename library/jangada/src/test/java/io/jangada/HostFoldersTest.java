@@ -46,7 +46,10 @@ class HostFoldersTest {
 
     /** Adds a line to a single node outside the host, and copies its folder to that of the group. */
     private void copyInWith(String line) throws IOException {
-        try (RaftNode<String> node = rig.node(1, new Lines()).network(new LocalNetwork()).directory(rig.path("own")).start()) {
+        try (RaftNode<String> node = rig.node(1, new Lines())
+                .network(new LocalNetwork())
+                .directory(rig.path("own"))
+                .start()) {
             node.propose(line.getBytes(StandardCharsets.UTF_8)).join();
         }
         copy(rig.path("own"), ofGroup);
@@ -63,8 +66,7 @@ class HostFoldersTest {
 
     private static List<String> read(RaftHost host, GroupId group) throws IOException {
         Lines lines = new Lines();
-        try (RaftNode<String> node =
-                RealRig.group(host, group, lines).start()) {
+        try (RaftNode<String> node = RealRig.group(host, group, lines).start()) {
             return node.read(lines::all).join();
         }
     }

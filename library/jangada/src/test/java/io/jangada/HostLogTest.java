@@ -90,8 +90,7 @@ class HostLogTest {
         assertThat(NodeFolder.at(folderOf(FIRST)).describe().missing().isNothing())
                 .isFalse();
         assertThat(Files.readAllBytes(segment)).isEqualTo(bytes);
-        assertThatThrownBy(() -> LogInspection.open(rig.path("host1/log")))
-                .hasMessageContaining("'groups'");
+        assertThatThrownBy(() -> LogInspection.open(rig.path("host1/log"))).hasMessageContaining("'groups'");
         assertThat(LogInspection.repair(folderOf(FIRST)).salvage()).hasSize(1);
 
         try (RaftHost one = startHost(1);
@@ -138,7 +137,10 @@ class HostLogTest {
                 new Class<?>[] {HostEnvironment.class},
                 (self, method, arguments) ->
                         method.getName().equals("openLog") ? small : method.invoke(real, arguments));
-        try (RaftHost host = RaftHost.builder().self(NodeId.of(1), "n1:1").network(new LocalNetwork()).environment(environment)
+        try (RaftHost host = RaftHost.builder()
+                .self(NodeId.of(1), "n1:1")
+                .network(new LocalNetwork())
+                .environment(environment)
                 .start()) {
             RaftNode<String> node = start(host, FIRST, new Lines(), 0);
             for (int left = 350; left > 0; left--) {
@@ -183,8 +185,8 @@ class HostLogTest {
     @Test
     void aGroupContinuesWithTheFolderOfASingleNode() throws IOException {
         startHost(1).close();
-        try (RaftNode<String> single = rig.node(1, new Lines()).directory(folderOf(FIRST))
-                .start()) {
+        try (RaftNode<String> single =
+                rig.node(1, new Lines()).directory(folderOf(FIRST)).start()) {
             propose(single, "a");
             single.takeSnapshot().join();
             propose(single, "b");

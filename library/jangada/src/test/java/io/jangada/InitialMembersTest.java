@@ -60,8 +60,7 @@ class InitialMembersTest {
     }
 
     private Membership runOnHost(UnaryOperator<Jangada<String>> settings) throws IOException {
-        try (RaftHost host = rig.host(1)
-                .start()) {
+        try (RaftHost host = rig.host(1).start()) {
             return run(settings.apply(host.group(GROUP, new Lines())));
         }
     }

@@ -194,8 +194,8 @@ class InitialStateTest {
 
     @Test
     void aWrongBackupLeavesTheFolderOfAListUsable() throws IOException {
-        Function<Lines, Jangada<String>> builder = lines -> rig.listed(1, MemberList.of(rig.addresses(1)), lines)
-                .directory(volume);
+        Function<Lines, Jangada<String>> builder =
+                lines -> rig.listed(1, MemberList.of(rig.addresses(1)), lines).directory(volume);
         Path foreign = rig.path("foreign");
         PortableSnapshot.write(StateSnapshot.of(new byte[3]), foreign);
         try (RaftNode<String> node =

@@ -113,16 +113,22 @@ class InterruptsTest {
     @EnumSource
     void aHostChangesItsGroups(Interrupt interrupt) throws IOException {
         RaftHost host = interrupt.call(this::host);
-        RaftNode<String> first = interrupt.call(() -> RealRig.group(host, FIRST, new Lines()).start());
+        RaftNode<String> first =
+                interrupt.call(() -> RealRig.group(host, FIRST, new Lines()).start());
         assertThat(first.propose(LINE).join()).isEqualTo("1");
         assertThat(interrupt.call(() -> host.remove(FIRST))).isTrue();
         assertThat(rig.path("host1/groups/1")).doesNotExist();
-        assertThat(RealRig.group(host, SECOND, new Lines()).start().propose(LINE).join()).isEqualTo("1");
+        assertThat(RealRig.group(host, SECOND, new Lines())
+                        .start()
+                        .propose(LINE)
+                        .join())
+                .isEqualTo("1");
         interrupt.close(host::close);
 
         RaftHost again = interrupt.call(this::host);
         assertThat(again.groups()).containsExactly(SECOND);
-        RaftNode<String> second = interrupt.call(() -> RealRig.group(again, SECOND, new Lines()).start());
+        RaftNode<String> second =
+                interrupt.call(() -> RealRig.group(again, SECOND, new Lines()).start());
         assertThat(second.propose(LINE).join()).isEqualTo("2");
     }
 
@@ -158,7 +164,8 @@ class InterruptsTest {
         RaftHost host = host();
         RaftNode<String> other = RealRig.group(host, SECOND, new Lines()).start();
         for (int run = 1; run <= 3; run++) {
-            try (RaftNode<String> node = RealRig.group(host, FIRST, new Interrupting(new Lines())).start()) {
+            try (RaftNode<String> node =
+                    RealRig.group(host, FIRST, new Interrupting(new Lines())).start()) {
                 node.onStatusChange(status -> interrupt());
                 node.addMetricsListener(interruptingListener());
                 assertThat(node.propose(LINE)

@@ -51,8 +51,7 @@ class MemberListTest {
         for (int instance : instances) {
             Optional.ofNullable(nodes.remove(instance)).ifPresent(RaftNode::close);
             Jangada<String> builder = rig.listed(firstAddress + instance + 1, list, new Lines())
-                    .directory(rig.path(instance + "-" + disks[instance]))
-                    ;
+                    .directory(rig.path(instance + "-" + disks[instance]));
             further.accept(builder);
             nodes.put(instance, rig.start(builder));
         }
@@ -105,9 +104,7 @@ class MemberListTest {
     @Test
     @Tag("slow")
     void aGroupWithIdsTakesAListAndGrowsAndShrinks() throws Exception {
-        nodes.put(
-                0,
-                rig.start(rig.node(1, new Lines()).directory(rig.path("0-0"))));
+        nodes.put(0, rig.start(rig.node(1, new Lines()).directory(rig.path("0-0"))));
         writeWhenReady();
         start(list(3), 1, 2);
         awaitText(1, "to use a list of members");

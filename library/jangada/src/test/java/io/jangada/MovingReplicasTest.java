@@ -36,7 +36,8 @@ class MovingReplicasTest {
 
     private void startHost(int id, boolean customTransport) throws IOException {
         HostBuilder builder = rig.host(id);
-        rig.start(customTransport ? builder.transport(config -> withoutExtensions(TcpTransport.start(config))) : builder);
+        rig.start(
+                customTransport ? builder.transport(config -> withoutExtensions(TcpTransport.start(config))) : builder);
     }
 
     private static Transport withoutExtensions(Transport real) {
@@ -50,7 +51,8 @@ class MovingReplicasTest {
     }
 
     private Jangada<String> group(int id) {
-        return rig.latestHost(id).group(GROUP, new Lines())
+        return rig.latestHost(id)
+                .group(GROUP, new Lines())
                 .requestTimeout(MINUTE)
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0));
     }

@@ -19,11 +19,13 @@ final class Nodes extends RealRig {
     /** Closes all nodes, and starts an only member. */
     <R> RaftNode<R> restart(StateMachine<R> machine) throws IOException {
         stopAll();
- return start(1, Jangada.builder(machine));
+        return start(1, Jangada.builder(machine));
     }
 
     <R> RaftNode<R> start(int id, Jangada<R> builder) throws IOException {
-        return start(connect(builder).self(id, address(id)).directory(path("n" + id))
+        return start(connect(builder)
+                .self(id, address(id))
+                .directory(path("n" + id))
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0)));
     }
 

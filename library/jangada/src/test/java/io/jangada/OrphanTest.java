@@ -36,9 +36,7 @@ class OrphanTest {
 
     private RaftNode<String> move(RaftNode<String> node, int from) throws IOException {
         RaftNode<String> next = group(from + 1).join().start();
-        change(
-                node,
-                new MembershipStep.Replace(NodeId.of(from + 1), rig.info(from + 1), NodeId.of(from)));
+        change(node, new MembershipStep.Replace(NodeId.of(from + 1), rig.info(from + 1), NodeId.of(from)));
         next.readBarrier().join();
         rig.latestHost(from).remove(GROUP);
         rig.latestHost(from).close();

@@ -40,8 +40,7 @@ class PromotionTest {
     private Jangada<String> node(int id, StateMachine<String> machine) {
         return rig.node(id, machine)
                 .timing(Timing.ofMillis(20, 2_000, 3_000))
-                .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0))
-                ;
+                .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0));
     }
 
     private static CompletableFuture<MembershipAt> change(RaftNode<?> node, MembershipStep step) {
@@ -97,8 +96,7 @@ class PromotionTest {
                 RaftNode<String> learner = node(2, new Count()).join().start()) {
             leader.propose(new byte[1]).join();
             leader.takeSnapshot().join();
-            change(leader, new MembershipStep.AddVoter(SECOND, rig.info(2)))
-                    .join();
+            change(leader, new MembershipStep.AddVoter(SECOND, rig.info(2))).join();
             learner.readBarrier().join();
             assertThat(learner.propose(new byte[1]).join()).isEqualTo("1002");
         }

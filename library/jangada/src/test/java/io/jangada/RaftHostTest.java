@@ -225,6 +225,7 @@ class RaftHostTest {
     }
 
     private void startMember(RaftHost host, int size, GroupId group) throws IOException {
-        rig.withPeers(RealRig.group(host, group, new Lines()), host.id().value(), size).start();
+        rig.withPeers(RealRig.group(host, group, new Lines()), host.id().value(), size)
+                .start();
     }
 }

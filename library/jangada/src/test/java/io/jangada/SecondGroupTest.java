@@ -73,8 +73,7 @@ class SecondGroupTest {
         awaitIdentity(first);
         rig.stopAll();
         if (recovered) {
-            NodeFolder.at(rig.path(hosted ? "old1/groups/" + GROUP : "old1"))
-                    .keepOnly(List.of(ONE));
+            NodeFolder.at(rig.path(hosted ? "old1/groups/" + GROUP : "old1")).keepOnly(List.of(ONE));
         }
         start(1, "old", hosted, Timing.DEFAULT);
         assertErasedNodesAreRejected(hosted);

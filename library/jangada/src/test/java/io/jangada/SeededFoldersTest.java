@@ -50,20 +50,20 @@ class SeededFoldersTest {
     void theGroupContinues(String use, boolean withBackup, String expected) throws IOException {
         unpack(use, rig.path(""));
         for (String kind : List.of("node", "host")) {
-                List<Lines> lines = List.of(new Lines(), new Lines());
-                List<RaftNode<String>> nodes = new ArrayList<>();
-                for (int id = 1; id <= 2; id++) {
-                    Jangada<String> builder = rig.withPeers(builder(kind, id, rig.path(kind + "-" + use + id), lines.get(id - 1)), id, 2);
+            List<Lines> lines = List.of(new Lines(), new Lines());
+            List<RaftNode<String>> nodes = new ArrayList<>();
+            for (int id = 1; id <= 2; id++) {
+                Jangada<String> builder =
+                        rig.withPeers(builder(kind, id, rig.path(kind + "-" + use + id), lines.get(id - 1)), id, 2);
                 nodes.add(rig.start(withBackup ? builder.initialState(rig.path("backup")) : builder));
-                }
-                nodes.get(0).readBarrier().join();
-                nodes.get(0).propose("c".getBytes(UTF_8)).join();
-                for (int i = 0; i < 2; i++) {
-                    assertThat(String.join(
-                                    "", nodes.get(i).read(lines.get(i)::all).join()))
-                            .as(kind)
-                            .isEqualTo(expected);
-                }
+            }
+            nodes.get(0).readBarrier().join();
+            nodes.get(0).propose("c".getBytes(UTF_8)).join();
+            for (int i = 0; i < 2; i++) {
+                assertThat(String.join("", nodes.get(i).read(lines.get(i)::all).join()))
+                        .as(kind)
+                        .isEqualTo(expected);
+            }
             rig.stopAll();
         }
     }
@@ -72,7 +72,8 @@ class SeededFoldersTest {
         if (kind.equals("node")) {
             return rig.node(id, lines).directory(data);
         }
-        RaftHost host = rig.start(rig.host(id).directory(data).segmentBytes(32 << 10).spreadLeaders(false));
+        RaftHost host =
+                rig.start(rig.host(id).directory(data).segmentBytes(32 << 10).spreadLeaders(false));
         return RealRig.group(host, new GroupId(7), lines);
     }
 

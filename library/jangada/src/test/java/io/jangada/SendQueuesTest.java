@@ -54,7 +54,7 @@ class SendQueuesTest {
                     TcpTransport transport = TcpTransport.start(config.withIoThreads(1));
                     transports.add(transport);
                     return transport;
-}));
+                }));
     }
 
     private static Jangada<String> group(RaftHost host, int id) {
@@ -80,7 +80,7 @@ class SendQueuesTest {
         for (int i = 0; i < GROUPS; i++) {
             long index = leading.get(i).status().raft().commitIndex();
             RaftNode<String> learner = learning.get(i);
- until(() -> learner.status().appliedIndex() >= index);
+            until(() -> learner.status().appliedIndex() >= index);
         }
     }
 

@@ -82,7 +82,8 @@ class SessionClusterTest {
 
     private RaftNode<SessionReply<String>> startOne(int id) throws IOException {
         return rig.start(rig.withPeers(rig.connect(builderWithSessions(machines.get(id - 1))), id, 3)
-                .self(id, rig.address(id)).directory(rig.path("n" + id))
+                .self(id, rig.address(id))
+                .directory(rig.path("n" + id))
                 .snapshots(new SnapshotPolicy(200, 1 << 20))
                 .snapshotLimits(new SnapshotLimits(20, 1 << 16, 100 << 20)));
     }

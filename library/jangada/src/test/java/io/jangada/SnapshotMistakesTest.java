@@ -332,12 +332,11 @@ class SnapshotMistakesTest {
     void theBackupOfAnotherGroupIsRestoredWithAWarning() throws Exception {
         RaftNode<String> source = nodes.restart(new Text());
         source.propose(bytes("a")).join();
-        try (RaftHost host = nodes.host(1).network(new LocalNetwork())
-                        .start();
+        try (RaftHost host = nodes.host(1).network(new LocalNetwork()).start();
                 InputStream backup = Files.newInputStream(nodes.export(source));
                 LogLines log = new LogLines("io.jangada")) {
-            RaftNode<String> target = RealRig.group(host, new GroupId(7), new Text())
-                    .start();
+            RaftNode<String> target =
+                    RealRig.group(host, new GroupId(7), new Text()).start();
             target.readBarrier().join();
             target.restoreSnapshot(backup, Duration.ofMinutes(1));
 

@@ -147,7 +147,8 @@ class SplitBrainTest {
     }
 
     private List<RaftNode<String>> startThree() throws Exception {
-        List<RaftNode<String>> nodes = List.of(rig.start(builder(1, 3)), rig.start(builder(2, 3)), rig.start(builder(3, 3)));
+        List<RaftNode<String>> nodes =
+                List.of(rig.start(builder(1, 3)), rig.start(builder(2, 3)), rig.start(builder(3, 3)));
         for (RaftNode<String> node : nodes) {
             await(node, status -> status.raft().currentMembership().identity() != 0);
         }

@@ -40,13 +40,11 @@ class ThousandGroupsTest {
     final RealRig rig = RealRig.overTcp();
 
     private RaftHost startHost(int id) throws IOException {
-        return rig.start(rig.host(id)
-                .threads(new WorkerPool.Sizes(2, 8, 4))
-                .transport(config -> {
-                    Transport transport = TcpTransport.start(config);
-                    transports.add(transport);
-                    return transport;
-}));
+        return rig.start(rig.host(id).threads(new WorkerPool.Sizes(2, 8, 4)).transport(config -> {
+            Transport transport = TcpTransport.start(config);
+            transports.add(transport);
+            return transport;
+        }));
     }
 
     @Test
@@ -95,7 +93,8 @@ class ThousandGroupsTest {
     }
 
     private void startMember(int id, GroupId group) throws IOException {
-        rig.withPeers(RealRig.group(rig.latestHost(id), group, new Lines()), id, 3).start();
+        rig.withPeers(RealRig.group(rig.latestHost(id), group, new Lines()), id, 3)
+                .start();
     }
 
     private static void readAll(RaftHost host) {

@@ -105,10 +105,9 @@ final class ThrowingCallbacksTest {
 
     @Test
     void aCommandWhoseCheckFailsFreesNoSpace() throws Exception {
-        try (RaftNode<String> node = alone(new Failing("freesSpace"))
+        try (RaftNode<String> node =
+                alone(new Failing("freesSpace")).diskReserve(1L << 50).start()) {
 
-                .diskReserve(1L << 50)
-                .start()) {
             node.readBarrier().get();
             assertThatThrownBy(node.propose(new byte[1])::get).hasCauseInstanceOf(OverloadedException.class);
         }

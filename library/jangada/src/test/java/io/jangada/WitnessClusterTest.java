@@ -32,8 +32,14 @@ class WitnessClusterTest {
     final RealRig rig = RealRig.overTcp();
 
     private <R> RaftNode<R> start(int id, StateMachine<R> machine) throws IOException {
-        return rig.start(rig.node(id, machine).membership(Membership.ofVoters(Map.of(
-                NodeId.of(1), rig.info(1), NodeId.of(2), rig.info(2), NodeId.of(3), MemberInfo.witnessAt(rig.address(3))))));
+        return rig.start(rig.node(id, machine)
+                .membership(Membership.ofVoters(Map.of(
+                        NodeId.of(1),
+                        rig.info(1),
+                        NodeId.of(2),
+                        rig.info(2),
+                        NodeId.of(3),
+                        MemberInfo.witnessAt(rig.address(3))))));
     }
 
     private RaftNode<SessionReply<String>> startFull(int id) throws IOException {

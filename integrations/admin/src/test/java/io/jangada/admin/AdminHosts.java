@@ -53,13 +53,12 @@ public final class AdminHosts extends RealRig {
         super(null);
         for (int id = 1; id <= count; id++) {
             int number = id;
-            RaftHost host = start(host(id).segmentBytes(1 << 20)
-                    .stateMachines(group -> {
-                        if (broken.contains(number)) {
-                            throw new IOException("No space left on device");
-                        }
-                        return new Count();
-}));
+            RaftHost host = start(host(id).segmentBytes(1 << 20).stateMachines(group -> {
+                if (broken.contains(number)) {
+                    throw new IOException("No space left on device");
+                }
+                return new Count();
+            }));
             hosts.add(host);
             endpoints.add(serve(this, host));
         }
@@ -67,7 +66,10 @@ public final class AdminHosts extends RealRig {
 
     /** Starts the admin server of a host, and returns its address. */
     public static String serve(RealRig rig, RaftHost host) throws IOException {
-        return "127.0.0.1:" + rig.own(AdminServer.forHost(host).start("127.0.0.1:0")).address().getPort();
+        return "127.0.0.1:"
+                + rig.own(AdminServer.forHost(host).start("127.0.0.1:0"))
+                        .address()
+                        .getPort();
     }
 
     GroupAdmin admin() {

@@ -44,8 +44,7 @@ final class AdminServerTest {
     @Test
     void singleNodesChangeMembersAndLeaders() throws IOException {
         try (RaftNode<Long> first = single(1).start();
-                RaftNode<Long> second =
-                        single(2).join().start();
+                RaftNode<Long> second = single(2).join().start();
                 AdminServer one = AdminServer.forNode(first).start("127.0.0.1:0");
                 AdminServer two = AdminServer.forNode(second).start("127.0.0.1:0")) {
             GroupAdmin admin = GroupAdmin.of(List.of(endpoint(one), endpoint(two)));
@@ -63,8 +62,7 @@ final class AdminServerTest {
 
     @Test
     void uncommittedMembersAreNotReported() throws IOException {
-        try (RaftNode<Long> node =
-                        single(1).start();
+        try (RaftNode<Long> node = single(1).start();
                 AdminServer server = AdminServer.forNode(new ForwardingNode<>(node) {
                             @Override
                             public NodeStatus status() {
@@ -112,8 +110,7 @@ final class AdminServerTest {
             issue(folder, authority, name);
         }
         issue(folder, TestCertificate.authority("ca"), "foreign");
-        try (RaftNode<Long> node =
-                        single(1).start();
+        try (RaftNode<Long> node = single(1).start();
                 AdminServer server = AdminServer.forNode(node)
                         .tls(
                                 folder.resolve("server.crt"),

@@ -42,7 +42,7 @@ final class GroupAdminTest {
 
     @Test
     void groupsAreBalancedEvacuatedAndRemoved() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 4)) {
+        try (AdminHosts hosts = new AdminHosts(4)) {
             GroupAdmin admin = hosts.admin();
             for (int group = 1; group <= 4; group++) {
                 admin.create(new GroupId(group), ids(1, 2, 3));
@@ -70,7 +70,7 @@ final class GroupAdminTest {
 
     @Test
     void aRepetitionFinishesAMoveFromEachStep() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 4)) {
+        try (AdminHosts hosts = new AdminHosts(4)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1, 2, 3));
             // Only the empty replica exists.
@@ -104,7 +104,7 @@ final class GroupAdminTest {
 
     @Test
     void wrongInputChangesNothing() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 3)) {
+        try (AdminHosts hosts = new AdminHosts(3)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1, 2));
             hosts.broken.add(3);
@@ -134,7 +134,7 @@ final class GroupAdminTest {
 
     @Test
     void aGroupStartsFromABackupAndOnlyFromOne() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 3)) {
+        try (AdminHosts hosts = new AdminHosts(3)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1, 2), AdminHosts.stateOf(40));
             assertThat(hosts.count(GROUP)).isEqualTo(41L);
@@ -156,15 +156,17 @@ final class GroupAdminTest {
             assertThat(hosts.count(GroupId.FIRST)).isEqualTo(42L);
 
             hosts.latestHost(2).node(GROUP).orElseThrow().close();
-            assertThatThrownBy(() ->
-                            hosts.latestHost(2).group(GROUP).initialState(backup).start())
+            assertThatThrownBy(() -> hosts.latestHost(2)
+                            .group(GROUP)
+                            .initialState(backup)
+                            .start())
                     .hasMessageContaining("another state");
         }
     }
 
     @Test
     void noNeededReplicaIsDeletedOrForgotten() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 2)) {
+        try (AdminHosts hosts = new AdminHosts(2)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1));
             long before = admin.members(GROUP).index();
@@ -180,7 +182,7 @@ final class GroupAdminTest {
 
     @Test
     void aRepeatedCreationNeedsNoRetiredHostAndHidesNoFailure() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 2)) {
+        try (AdminHosts hosts = new AdminHosts(2)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1), AdminHosts.stateOf(40));
             admin.move(move(1, 2));
@@ -195,7 +197,7 @@ final class GroupAdminTest {
 
     @Test
     void anAbandonedCreationCanBeFinishedOrRemoved() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 2)) {
+        try (AdminHosts hosts = new AdminHosts(2)) {
             GroupAdmin admin = hosts.admin();
             hosts.broken.add(2);
             for (GroupId group : List.of(GROUP, GroupId.FIRST)) {
@@ -215,7 +217,7 @@ final class GroupAdminTest {
 
     @Test
     void aPausedMoveDeletesNoReplicaOfALaterGroupWithTheSameId() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 2)) {
+        try (AdminHosts hosts = new AdminHosts(2)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1), AdminHosts.stateOf(7));
             hosts.count(GROUP);
@@ -231,7 +233,7 @@ final class GroupAdminTest {
 
     @Test
     void aCallWithoutAGuardWorksAndEndsTheReservation() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 1);
+        try (AdminHosts hosts = new AdminHosts(1);
                 AdminServer second = AdminServer.forHost(hosts.latestHost(1)).start("127.0.0.1:0")) {
             AdminCalls calls = new AdminCalls(AdminEnvironment.SYSTEM, null);
             String first = hosts.endpoints.get(0);
@@ -247,7 +249,7 @@ final class GroupAdminTest {
 
     @Test
     void membersWithDifferentFirstStatesFormNoGroup() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 3)) {
+        try (AdminHosts hosts = new AdminHosts(3)) {
             Map<NodeId, MemberInfo> voters =
                     hosts.hosts.stream().collect(Collectors.toMap(RaftHost::id, host -> MemberInfo.at(host.address())));
             List<RaftNode<?>> nodes = new ArrayList<>();
@@ -272,7 +274,7 @@ final class GroupAdminTest {
 
     @Test
     void aRemovedIdReturnsByWayOfAnotherHost() throws IOException {
-        try (AdminHosts hosts = new AdminHosts( 2)) {
+        try (AdminHosts hosts = new AdminHosts(2)) {
             GroupAdmin admin = hosts.admin();
             admin.create(GROUP, ids(1));
             hosts.count(GROUP);

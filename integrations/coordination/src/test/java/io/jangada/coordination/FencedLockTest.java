@@ -96,8 +96,7 @@ final class FencedLockTest {
             second.lock("a").lockInterruptibly();
             return "locked";
         });
-        until(
-                () -> first.claims("").stream().anyMatch(claim -> claim.thread().equals("waiter")));
+        until(() -> first.claims("").stream().anyMatch(claim -> claim.thread().equals("waiter")));
         thread.get().interrupt();
         assertThatThrownBy(waiter::join).hasCauseInstanceOf(InterruptedException.class);
         for (int i = 0; i < 1_000; i++) {

@@ -54,7 +54,8 @@ final class ListedGroupTest {
                 .clientPortOffset(OFFSET)
                 .newGroupWait(Duration.ZERO)
                 .timeToLive(Duration.ofHours(1))
-                .requestTimeout(MINUTE).node(rig::connect);
+                .requestTimeout(MINUTE)
+                .node(rig::connect);
     }
 
     private Coordination start(CoordinationBuilder builder) throws IOException {
@@ -178,8 +179,7 @@ final class ListedGroupTest {
         assertThat(survivor.claims("lock/")).hasSize(1);
         lost.node().orElseThrow().close();
         Matcher file = Pattern.compile("RECOVER-\\w+").matcher("");
-        until(
-                () -> file.reset(String.valueOf(status(survivor).waitingFor())).find());
+        until(() -> file.reset(String.valueOf(status(survivor).waitingFor())).find());
         Files.createFile(rig.path("data0").resolve(file.group()));
         until(() -> status(survivor).ready());
 

@@ -66,7 +66,8 @@ final class RealGroupTest {
         CoordinationBuilder builder = patient()
                 .newGroupWait(Duration.ZERO)
                 .directory(rig.path(data + self))
-                .node(rig::connect).serveClients(addresses.get(2 + self));
+                .node(rig::connect)
+                .serveClients(addresses.get(2 + self));
         for (int id = 1; id <= members; id++) {
             builder = id == self ? builder.self(id, addresses.get(id - 1)) : builder.peer(id, addresses.get(id - 1));
         }

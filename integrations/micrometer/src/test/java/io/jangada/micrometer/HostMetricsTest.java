@@ -32,9 +32,7 @@ class HostMetricsTest {
 
     @Test
     void countsTheGroupsByTheirState() throws Exception {
-        try (RaftHost host = rig.host(1)
-                        .memoryLimit(64 << 20)
-                        .start();
+        try (RaftHost host = rig.host(1).memoryLimit(64 << 20).start();
                 HostMetrics metrics = new HostMetrics(host::status)) {
             metrics.bindTo(registry);
             host.group(new GroupId(1), (index, term, command) -> index)

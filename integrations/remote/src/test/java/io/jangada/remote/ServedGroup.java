@@ -64,7 +64,7 @@ final class ServedGroup extends RealRig {
                 }
             };
             return new SessionStateMachine<>(machine, ResultCodec.TEXT);
-}));
+        }));
     }
 
     static String text(byte[] bytes) {

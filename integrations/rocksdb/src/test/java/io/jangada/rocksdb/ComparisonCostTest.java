@@ -56,7 +56,8 @@ final class ComparisonCostTest {
             return "";
         };
         for (int id = 1; id <= 3; id++) {
-            nodes.add(rig.start(rig.member(id, 3, store.open(new GroupId(id), put)).requestTimeout(LIMIT)));
+            nodes.add(rig.start(
+                    rig.member(id, 3, store.open(new GroupId(id), put)).requestTimeout(LIMIT)));
         }
     }
 

@@ -125,7 +125,6 @@ final class RocksDamageTest {
     private RaftHost host(int id, RocksStore store) throws IOException {
         return rig.host(id)
                 .segmentBytes(1 << 20)
-
                 .stateMachines(store.stateMachines(COUNTING))
                 .start();
     }
@@ -148,9 +147,8 @@ final class RocksDamageTest {
         try (RocksStore store = RocksStore.open(rig.path("state-1"));
                 RaftHost host = host(1, store)) {
             damageAfterBackup(host.group(GROUP).start(), "start a new group from a backup");
-            RaftNode<?> next = host.group(GroupId.FIRST)
-                    .initialState(rig.path("backup"))
-                    .start();
+            RaftNode<?> next =
+                    host.group(GroupId.FIRST).initialState(rig.path("backup")).start();
             assertThat(next.propose(value(), MINUTE).join()).isEqualTo("11");
         }
     }

@@ -100,8 +100,7 @@ final class RocksStateMachineTest {
         StateSnapshot state = RocksStore.stateOf(Map.of("n", "40"));
         PortableSnapshot.write(state, part);
         try (RocksStore store = RocksStore.open(folder.resolve("state"))) {
-            HostBuilder hosts = rig.host(1)
-                    .stateMachines(store.stateMachines(COUNTING));
+            HostBuilder hosts = rig.host(1).stateMachines(store.stateMachines(COUNTING));
             try (RaftHost host = hosts.start()) {
                 RaftNode<?> node = host.group(GROUP).initialState(part).start();
                 assertThat(node.propose(new byte[1]).join()).isEqualTo("41");

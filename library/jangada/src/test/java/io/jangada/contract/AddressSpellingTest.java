@@ -95,7 +95,8 @@ class AddressSpellingTest {
     }
 
     private RaftNode<Long> startListed(List<String> list, String self, Path folder) throws IOException {
-        return rig.start(rig.connect(Jangada.builder(machine())).members(MemberList.of(list).self(self))
+        return rig.start(rig.connect(Jangada.builder(machine()))
+                .members(MemberList.of(list).self(self))
                 .directory(folder));
     }
 
@@ -133,7 +134,9 @@ class AddressSpellingTest {
 
     private RaftNode<Long> startWithId(int id, List<String> addresses, Path folder) throws IOException {
         Jangada<Long> builder = rig.connect(Jangada.builder(machine())).self(id, addresses.get(id - 1));
-        IntStream.rangeClosed(1, addresses.size()).filter(peer -> peer != id).forEach(peer -> builder.peer(peer, addresses.get(peer - 1)));
+        IntStream.rangeClosed(1, addresses.size())
+                .filter(peer -> peer != id)
+                .forEach(peer -> builder.peer(peer, addresses.get(peer - 1)));
         return rig.start(builder.directory(folder.resolve("n" + id)));
     }
 }

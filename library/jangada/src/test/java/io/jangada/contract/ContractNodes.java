@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the nodes of a test in memory and without ports. Once a group has a leader, its
- * election timeouts are so long that a busy machine causes no election.
+ * Starts the nodes of a test in memory and without ports. Once a group has a leader, its election timeouts are so long
+ * that a busy machine causes no election.
  */
 final class ContractNodes extends RealRig {
     private final IdentityHashMap<RaftNode<?>, WordList> states = new IdentityHashMap<>();
@@ -37,7 +37,7 @@ final class ContractNodes extends RealRig {
 
     ContractNodes() {
         super(new LocalNetwork());
-        }
+    }
 
     @Override
     public String address(long id) {
@@ -57,8 +57,7 @@ final class ContractNodes extends RealRig {
 
     /** Returns a builder without peers. */
     <R> Jangada<R> builder(long id, StateMachine<R> state) {
-        Jangada<R> builder =
-                node(id, state).timing(PATIENT);
+        Jangada<R> builder = node(id, state).timing(PATIENT);
         builder = folder == null ? builder.inMemory() : builder.directory(folder.resolve(Long.toString(id)));
         return cuttable == null ? builder : builder.transport(cuttable);
     }

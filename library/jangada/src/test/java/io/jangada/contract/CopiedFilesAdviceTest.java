@@ -60,10 +60,9 @@ class CopiedFilesAdviceTest {
 
     private List<String> adviceFor(String name, StateMachine<String> machine) throws IOException {
         try (LogLines log = new LogLines("io.jangada");
-                RaftNode<String> node = rig.node(1, machine)
-                        .directory(rig.path(name))
+                RaftNode<String> node =
+                        rig.node(1, machine).directory(rig.path(name)).start()) {
 
-                        .start()) {
             for (int round = 0; round < 2; round++) {
                 node.propose(new byte[1]).join();
                 node.takeSnapshot().join();

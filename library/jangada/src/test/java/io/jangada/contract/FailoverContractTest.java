@@ -98,7 +98,8 @@ final class FailoverContractTest {
         group.leader().close();
         RaftNode<String> next = elect(List.of(group.follower(), group.third()));
         propose(next, "b");
-        RaftNode<String> restarted = nodes.startMember(idOf(group.leader()).value(), new WordList(), builder -> builder);
+        RaftNode<String> restarted =
+                nodes.startMember(idOf(group.leader()).value(), new WordList(), builder -> builder);
         assertThat(nodes.read(restarted)).isEqualTo("a b");
         assertThat(restarted.status().raft().leader()).isEqualTo(idOf(next));
         assertThat(restarted.status().raft().term()).isGreaterThan(term);

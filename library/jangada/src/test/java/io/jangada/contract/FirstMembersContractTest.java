@@ -37,7 +37,9 @@ final class FirstMembersContractTest {
     private final MemberList list = MemberList.of(nodes.addresses(3));
 
     private RaftNode<String> listed(int position, Path folder) throws IOException {
-        return nodes.start(nodes.listed(position, list, new WordList()).directory(folder.resolve("instance" + position)).timing(QUICK));
+        return nodes.start(nodes.listed(position, list, new WordList())
+                .directory(folder.resolve("instance" + position))
+                .timing(QUICK));
     }
 
     @Test
@@ -65,8 +67,7 @@ final class FirstMembersContractTest {
 
     @Test
     void aListHasAtMost32Addresses() {
-        List<String> addresses =
-                nodes.addresses(33);
+        List<String> addresses = nodes.addresses(33);
         assertThat(MemberList.of(addresses.subList(0, 32)).addresses()).hasSize(32);
         assertThatThrownBy(() -> MemberList.of(addresses)).isInstanceOf(IllegalArgumentException.class);
     }

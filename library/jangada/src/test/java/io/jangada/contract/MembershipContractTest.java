@@ -41,7 +41,8 @@ final class MembershipContractTest {
         Trio<String> group = nodes.trio();
         propose(group.leader(), "a");
         RaftNode<String> added = nodes.joining(4, new WordList());
-        Membership changed = change(group.follower(), new MembershipStep.Replace(FOUR, nodes.info(4), idOf(group.leader())))
+        Membership changed = change(
+                        group.follower(), new MembershipStep.Replace(FOUR, nodes.info(4), idOf(group.leader())))
                 .membership();
         assertThat(changed.voters()).containsExactlyInAnyOrder(idOf(group.follower()), idOf(group.third()), FOUR);
         assertThat(changed.learners()).isEmpty();
@@ -87,7 +88,8 @@ final class MembershipContractTest {
     @Test
     void aChangeWithIfAtIsRefusedAfterAnotherChange() throws Exception {
         RaftNode<String> node = nodes.single(new WordList());
-        long index = change(node, new MembershipStep.AddLearner(FOUR, nodes.info(4))).index();
+        long index =
+                change(node, new MembershipStep.AddLearner(FOUR, nodes.info(4))).index();
         assertThat(node.status().raft().membership().index()).isEqualTo(index);
         MembershipChange remove =
                 MembershipChange.of(new MembershipStep.Remove(FOUR)).ifAt(index);
@@ -115,7 +117,10 @@ final class MembershipContractTest {
     void aVoterWithAHigherPriorityGetsTheLeadership() throws Exception {
         RaftNode<String> first = nodes.single(new WordList());
         RaftNode<String> preferred = nodes.joining(4, new WordList());
-        change(first, new MembershipStep.AddVoter(FOUR, new MemberInfo(nodes.address(4), nodes.info(4).priority() + 1, 0)));
+        change(
+                first,
+                new MembershipStep.AddVoter(
+                        FOUR, new MemberInfo(nodes.address(4), nodes.info(4).priority() + 1, 0)));
         // A leader waits for some election timeouts before it yields.
         List.of(first, preferred).forEach(node -> node.reconfigure(settings -> settings.withTiming(QUICK)));
         until(() -> preferred.status().raft().leads());

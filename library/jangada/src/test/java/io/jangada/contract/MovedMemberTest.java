@@ -119,7 +119,10 @@ class MovedMemberTest {
     /** Waits until all nodes are ready, and have stored the data folders of all members. */
     static void awaitReady(List<RaftNode<Long>> nodes) throws Exception {
         for (RaftNode<Long> node : nodes) {
-            await(node, status -> status.ready() && status.raft().currentMembership().identity() != 0);
+            await(
+                    node,
+                    status ->
+                            status.ready() && status.raft().currentMembership().identity() != 0);
         }
     }
 

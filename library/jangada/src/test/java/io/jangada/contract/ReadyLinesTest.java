@@ -54,11 +54,12 @@ class ReadyLinesTest {
     }
 
     private RaftHost host(int member, int version, List<RaftNode<String>> nodes) throws IOException {
-        RaftHost host = group.host(group.id(member).value())
-                .start();
+        RaftHost host = group.host(group.id(member).value()).start();
         for (int id = 1; id <= 5; id++) {
             nodes.add(host.group(new GroupId(id), new Release(version))
-                    .peer(group.id(3 - member).value(), group.address(group.id(3 - member).value()))
+                    .peer(
+                            group.id(3 - member).value(),
+                            group.address(group.id(3 - member).value()))
                     .requestTimeout(Duration.ofMinutes(1))
                     .start());
         }

@@ -73,8 +73,9 @@ final class SettingsContractTest {
     @Test
     void aNodeNeedsAFolderAndAnAddress() {
         LocalNetwork network = new LocalNetwork();
-        assertThatThrownBy(() -> nodes.start(
-                        Jangada.builder(new WordList()).self(1, nodes.address(1)).network(network)))
+        assertThatThrownBy(() -> nodes.start(Jangada.builder(new WordList())
+                        .self(1, nodes.address(1))
+                        .network(network)))
                 .hasMessageContaining("directory");
         assertThatThrownBy(() ->
                         nodes.start(Jangada.builder(new WordList()).inMemory().network(network)))

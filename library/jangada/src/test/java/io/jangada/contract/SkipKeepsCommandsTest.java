@@ -23,6 +23,7 @@ class SkipKeepsCommandsTest {
 
     @RegisterExtension
     final ReadyGroup group = new ReadyGroup();
+
     private final AtomicReferenceArray<String> states = new AtomicReferenceArray<>(5);
 
     /** Starts a member that concatenates its commands, and runs the action before the command "!". */
@@ -165,7 +166,8 @@ class SkipKeepsCommandsTest {
     void theReplacementOfALostMemberTakesItsPlaceInASkip() throws Exception {
         String setting = failWithoutTheThird();
         restart(List.of(4), true, setting);
-        MembershipStep replacement = new MembershipStep.Replace(group.id(4), group.info(group.id(4).value()), group.id(3));
+        MembershipStep replacement =
+                new MembershipStep.Replace(group.id(4), group.info(group.id(4).value()), group.id(3));
         group.node(1).changeMembership(MembershipChange.of(replacement), Duration.ofMinutes(1));
         restart(List.of(4), true, settingIn(errorOf(4)));
         assertThat(group.send(4, "a")).isEqualTo("a");

@@ -76,7 +76,9 @@ public class RealRig implements AfterEachCallback, AutoCloseable {
     }
 
     public synchronized String address(long id) {
-        return network != null ? "n" + id + ":1" : addresses.computeIfAbsent(id, key -> "127.0.0.1:" + FreePorts.next());
+        return network != null
+                ? "n" + id + ":1"
+                : addresses.computeIfAbsent(id, key -> "127.0.0.1:" + FreePorts.next());
     }
 
     /** Returns the addresses of the ids from 1. */

@@ -44,7 +44,8 @@ final class SoakGroup implements AutoCloseable {
     SoakGroup(Path folder, int capacity) throws IOException {
         this.folder = folder;
         this.capacity = capacity;
-        Membership initial = Membership.ofVoters(Map.of(NodeId.of(1), rig.info(1), NodeId.of(2), rig.info(2), NodeId.of(3), rig.info(3)));
+        Membership initial = Membership.ofVoters(
+                Map.of(NodeId.of(1), rig.info(1), NodeId.of(2), rig.info(2), NodeId.of(3), rig.info(3)));
         while (lastId < SIZE) {
             members.add(start(NodeId.of(++lastId), initial));
         }
@@ -52,7 +53,9 @@ final class SoakGroup implements AutoCloseable {
 
     private Member start(NodeId id, Membership initial) throws IOException {
         SoakLedger ledger = new SoakLedger(capacity);
-        RaftNode<Integer> node = rig.connect(Jangada.builder(ledger)).requestTimeout(Duration.ofSeconds(5)).self(id, rig.address(id.value()))
+        RaftNode<Integer> node = rig.connect(Jangada.builder(ledger))
+                .requestTimeout(Duration.ofSeconds(5))
+                .self(id, rig.address(id.value()))
                 .membership(initial)
                 .directory(folderOf(id))
                 .snapshots(new SnapshotPolicy(1_000, Long.MAX_VALUE))
@@ -86,13 +89,13 @@ final class SoakGroup implements AutoCloseable {
     }
 
     void restart(int slot) throws IOException {
-        members.set(slot, start(member(slot).id(),  Membership.NONE));
+        members.set(slot, start(member(slot).id(), Membership.NONE));
     }
 
     /** Replaces a member by a node with a new identity, address and folder. */
     void replace(int slot) throws IOException {
         NodeId previous = member(slot).id();
-        Member next = start(NodeId.of(++lastId),  Membership.NONE);
+        Member next = start(NodeId.of(++lastId), Membership.NONE);
         CompletableFuture<NodeEvent> removed = new CompletableFuture<>();
         Observation unused = member(slot).node().observe(NodeEvent.Removed.class, removed::complete);
         RaftNode<Integer> node = member(0).node();

@@ -66,8 +66,7 @@ class TransferRequestTest {
 
     @Test
     void aLaggingMemberCanNameAVoterThatItDoesNotKnowYet() {
-        group.lost =
-                message -> message instanceof AppendRequest && message.to().equals(idOf(follower));
+        group.lost = message -> message instanceof AppendRequest && message.to().equals(idOf(follower));
         addNew();
         change(new MembershipStep.AddVoter(NEW, MemberInfo.UNKNOWN));
         group.passUntil(() -> leader.status().raft().currentMembership().isVoter(NEW));
@@ -103,8 +102,7 @@ class TransferRequestTest {
 
     /** Returns a request that waits, because its target lags. */
     private CompletableFuture<NodeId> waitingRequestAt(LocalNode<String> node) {
-        group.lost =
-                message -> message instanceof AppendRequest && message.to().equals(idOf(follower));
+        group.lost = message -> message instanceof AppendRequest && message.to().equals(idOf(follower));
         leader.propose(new byte[1]);
         group.pass(1_000);
         CompletableFuture<NodeId> request = node.requestTransfer(idOf(follower), LIMIT);

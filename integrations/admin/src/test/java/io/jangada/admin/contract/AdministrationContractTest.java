@@ -75,7 +75,8 @@ final class AdministrationContractTest {
                 newestStates.put(id, state);
                 return state;
             };
-            HostBuilder host = rig.host(id.value()).stateMachines(factory, (group, builder) -> builder.requestTimeout(MINUTE));
+            HostBuilder host =
+                    rig.host(id.value()).stateMachines(factory, (group, builder) -> builder.requestTimeout(MINUTE));
             endpoints.add(AdminHosts.serve(rig, rig.start(host)));
         }
         return GroupAdmin.of(endpoints);
@@ -109,7 +110,8 @@ final class AdministrationContractTest {
         count(GROUP);
         RaftNode<?> wrong = rig.latestHost(3).node(GROUP).orElseThrow();
         Count state = requireNonNull(newestStates.get(NodeId.of(3)));
-        until(() -> HOSTS.stream().allMatch(id -> rig.latestHost(id.value()).unreadyGroups().isEmpty()));
+        until(() -> HOSTS.stream()
+                .allMatch(id -> rig.latestHost(id.value()).unreadyGroups().isEmpty()));
         admin.transferLeadership(GROUP, NodeId.of(1));
         wrong.read(() -> state.count = 100).get();
         assertThat(admin.compare(GROUP).suspects()).containsExactly(NodeId.of(3));

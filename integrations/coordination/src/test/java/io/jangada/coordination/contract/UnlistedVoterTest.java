@@ -38,7 +38,8 @@ class UnlistedVoterTest {
                 .clientPortOffset(OFFSET)
                 .newGroupWait(Duration.ZERO)
                 .timeToLive(Duration.ofHours(1))
-                .requestTimeout(MINUTE).node(rig::connect)
+                .requestTimeout(MINUTE)
+                .node(rig::connect)
                 .start()));
         return started.getFirst();
     }

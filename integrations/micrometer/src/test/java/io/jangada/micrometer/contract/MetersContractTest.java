@@ -48,7 +48,10 @@ final class MetersContractTest {
 
     @Test
     void aNodeHasTheseMeters() throws Exception {
-        RaftNode<Long> node = rig.start(Jangada.<Long>builder((index, term, command) -> index).self(1, "127.0.0.1:0").inMemory().requestTimeout(MINUTE));
+        RaftNode<Long> node = rig.start(Jangada.<Long>builder((index, term, command) -> index)
+                .self(1, "127.0.0.1:0")
+                .inMemory()
+                .requestTimeout(MINUTE));
         try (JangadaMetrics metrics = new JangadaMetrics(node)) {
             metrics.bindTo(registry);
             long index = node.propose(new byte[1]).get();
@@ -91,7 +94,7 @@ final class MetersContractTest {
 
     @Test
     void metersOfMembersRolesAndMessagesHaveTags() throws Exception {
-        
+
         try (RaftNode<Long> first = member(1).start();
                 RaftNode<Long> second = member(2).join().start();
                 JangadaMetrics metrics = new JangadaMetrics(second)) {
@@ -118,8 +121,7 @@ final class MetersContractTest {
 
     @Test
     void aHostHasTheseMeters() throws Exception {
-        try (RaftHost host = rig.host(1)
-                        .start();
+        try (RaftHost host = rig.host(1).start();
                 HostMetrics metrics = new HostMetrics(host::status)) {
             metrics.bindTo(registry);
             assertMeters(Meter.Type.GAUGE, """

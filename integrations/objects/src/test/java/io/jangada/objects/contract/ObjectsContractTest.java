@@ -61,6 +61,7 @@ final class ObjectsContractTest {
     private record Event(long id, String line) {}
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+
     @RegisterExtension
     final ObjectInstances instances = new ObjectInstances();
 

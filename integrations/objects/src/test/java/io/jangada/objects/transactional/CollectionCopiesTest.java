@@ -162,6 +162,7 @@ final class CollectionCopiesTest {
 
     @RegisterExtension
     final ObjectGroup group = new ObjectGroup(1);
+
     private final List<String> served = FreePorts.addresses(1);
     private final Replicated<Venue> venue;
 

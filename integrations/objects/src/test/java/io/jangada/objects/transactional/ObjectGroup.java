@@ -32,7 +32,8 @@ final class ObjectGroup extends RealRig {
         stop(number);
         Replicated<S> member = own(builder.members(MemberList.of(addresses).self(addresses.get(number)))
                 .directory(path("member" + number))
-                .node(this::connect).start());
+                .node(this::connect)
+                .start());
         members.put(number, member);
         return member;
     }

@@ -228,6 +228,7 @@ final class RollbackTest {
 
     @RegisterExtension
     final ObjectGroup group = new ObjectGroup(1);
+
     private final List<Two.Paid> paid = new CopyOnWriteArrayList<>();
 
     private static Replicated.Builder<One.Shop> one() {

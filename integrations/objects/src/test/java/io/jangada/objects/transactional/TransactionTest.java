@@ -121,6 +121,7 @@ final class TransactionTest {
 
     @RegisterExtension
     final ObjectGroup one = new ObjectGroup(1);
+
     @RegisterExtension
     final ObjectGroup three = new ObjectGroup(3);
 

@@ -213,9 +213,7 @@ final class VirtualHosts extends VirtualRig {
         @Override
         public void register(GroupId group, MessageReceiver receiver) {
             super.register(group, receiver);
-            connected.stream()
-                    .filter(peer -> peer != host)
-                    .forEach(peer -> connect(receiver, NodeId.of(peer), peer));
+            connected.stream().filter(peer -> peer != host).forEach(peer -> connect(receiver, NodeId.of(peer), peer));
         }
 
         @Override

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Three production hosts in virtual time, without random faults. A worker runs only after a signal or at its deadline,
- * and the loops of a host share one {@link Rounds}. 
+ * and the loops of a host share one {@link Rounds}.
  */
 final class DetectionHosts {
     static final long MILLISECOND = 1_000_000;
