@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import static io.jangada.node.Group.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.error.NotLeaderException;
@@ -31,11 +32,8 @@ class FailoverTest {
     private final LocalNode<String> other = group.node(idOf(one).value() % 3 + 1);
 
     FailoverTest() {
-        group.connectWithBatches();
-    }
-
-    private static NodeId idOf(LocalNode<String> node) {
-        return node.status().raft().self();
+        group.connectAll();
+        group.settle();
     }
 
     private static List<byte[]> commands(String... texts) {
@@ -45,7 +43,7 @@ class FailoverTest {
     /** No time passes, so no timeout helps. */
     private void loseLeader() {
         group.cutOff.add(idOf(leader));
-        group.receivers.values().forEach(receiver -> receiver.peerUnreachable(idOf(leader)));
+        group.reportUnreachable(idOf(leader).value());
         group.settle();
     }
 
@@ -191,6 +189,10 @@ class FailoverTest {
         SplittableRandom random = new SplittableRandom(seed);
         Group nodes = new Group(random.nextBoolean() ? 3 : 5, true);
         nodes.elect();
+        if (seed % 4 != 3) {
+            nodes.connectAll();
+            nodes.settle();
+        }
         nodes.withoutOrigins = message -> seed % 2 == 1 && random.nextInt(4) == 0;
         List<Message> late = new ArrayList<>();
         nodes.lost = message -> random.nextInt(3) == 0 && late.add(message) && random.nextBoolean();
