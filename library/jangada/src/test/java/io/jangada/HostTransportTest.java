@@ -10,10 +10,8 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class HostTransportTest {
@@ -56,7 +54,6 @@ class HostTransportTest {
         transport.register(GroupId.FIRST, new Echo());
         HeartbeatResponse report = new HeartbeatResponse(SELF, PEER, 3, 4, 9, 7, 100);
 
-        receivers.get(0).peerConnected(PEER, 0, Set.of(PeerFeature.values()));
         transport.send(GroupId.FIRST, new ReplicaMessage(report, 5, 6));
 
         assertThat(received).containsExactly(report);

@@ -9,12 +9,10 @@ import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +90,7 @@ final class DialingTransport implements Transport {
                 dialed = address;
                 if (works()) {
                     own.peerKnowsGroup(peer, announcedIdentity != 0);
-                    own.peerConnected(peer, other.incarnation, Set.of(PeerFeature.values()));
+                    own.peerConnected(peer, other.incarnation);
                 } else {
                     target = null;
                 }

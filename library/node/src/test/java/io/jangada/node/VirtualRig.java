@@ -7,9 +7,7 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +74,7 @@ public abstract class VirtualRig {
 
     /** Reports a new connection to a peer. */
     protected static void connect(MessageReceiver receiver, NodeId peer, long incarnation) {
-        receiver.peerConnected(peer, incarnation, EnumSet.allOf(PeerFeature.class));
+        receiver.peerConnected(peer, incarnation);
     }
 
     /** Reports to all nodes that the process of a peer has ended. */

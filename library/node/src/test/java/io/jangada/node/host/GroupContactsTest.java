@@ -43,8 +43,8 @@ class GroupContactsTest {
     private void hear(NodeId host, long term, long lagNanos) {
         Map<Long, GroupRow> table = new HashMap<>();
         table.put(GroupId.FIRST.value(), new GroupRow(0, false, term, SELF));
-        new HostRow(LeaderPolicy.PASSIVE, lagNanos, 0, true).addTo(table);
-        heartbeats.receive(ExtensionCodec.encode(new HostHeartbeat(host, SELF, term, 0, table)));
+        new HostRow(LeaderPolicy.PASSIVE, lagNanos, 0).addTo(table);
+        heartbeats.receive(ExtensionCodec.encode(new HostHeartbeat(host, SELF, -term, 0, table)));
         contacts.rowChanged();
         contacts.refresh((member, atNanos) -> {});
     }
@@ -62,6 +62,16 @@ class GroupContactsTest {
 
         hear(fast, 3, 0);
         assertThat(contacts.awaitedLagNanos()).isZero();
+    }
+
+    @Test
+    void aHostBeforeTheLastReleaseIsIgnoredUntilItsUpgrade() {
+        publish(0, 1, 1);
+        heartbeats.receive(new HostHeartbeat(LEADER, SELF, 5, 0, Map.of()));
+        assertThat(contacts.accepts(LEADER)).isFalse();
+
+        hear(LEADER, 3, 0);
+        assertThat(contacts.accepts(LEADER)).isTrue();
     }
 
     @Test

@@ -50,7 +50,7 @@ class SharedRowsTest {
     @Test
     void aHostGetsTheCommonRowsAndTheNumberOfOtherLeaders() {
         Map<Long, GroupRow> table = new HashMap<>();
-        new HostRow(LeaderPolicy.PASSIVE, 0, 0, true).addTo(table);
+        new HostRow(LeaderPolicy.PASSIVE, 0, 0).addTo(table);
         replaceHost2(table);
 
         assertThat(HostRow.takeFrom(sentToHost2).otherLeaders()).isEqualTo(hosts.leader(2) == 1 ? 2 : 1);
@@ -76,7 +76,7 @@ class SharedRowsTest {
     private void replaceHost2(Map<Long, GroupRow> table) {
         hosts.kill(2);
         for (int i = 0; i < 5; i++) {
-            hosts.deliver(0, new HostHeartbeat(NodeId.of(2), NodeId.of(1), 7, 0, table));
+            hosts.deliver(0, new HostHeartbeat(NodeId.of(2), NodeId.of(1), -7, 0, table));
             hosts.pass(50);
         }
     }

@@ -24,16 +24,17 @@ class TableBacklogTest {
     private static final NodeId ONE = NodeId.of(1);
     private static final NodeId TWO = NodeId.of(2);
     private static final int TIMEOUT = 10;
+    private static final long FIRST = -1_000_000;
 
     private final PeerHost sender = new PeerHost(TWO, group -> {});
     private final PeerHost receiver = new PeerHost(ONE, group -> {});
     private final Queue<HostHeartbeat> link = new ArrayDeque<>();
-    private long version = 1;
+    private long version = FIRST;
     private long now;
 
     private Map<Long, GroupRow> table() {
         Map<Long, GroupRow> table = new HashMap<>();
-        GroupRow row = new GroupRow(7, true, version, ONE);
+        GroupRow row = new GroupRow(7, true, version - FIRST, ONE);
         for (long group = 1; group <= 10_000; group++) {
             table.put(group, row);
         }
@@ -43,7 +44,7 @@ class TableBacklogTest {
     /** Runs one interval, in which the link carries at most this many tables. */
     private void interval(int tables) {
         receiver.expire(TIMEOUT, ++now);
-        sender.received(receiver.next(TWO, ONE, 1, Map::of), now);
+        sender.received(receiver.next(TWO, ONE, FIRST, Map::of), now);
         link.add(sender.next(ONE, TWO, version, this::table));
         for (int left = tables; !link.isEmpty() && (link.element().table() == null || left-- > 0); ) {
             receiver.received(link.remove(), now);
@@ -51,7 +52,7 @@ class TableBacklogTest {
     }
 
     private void assertCurrent() {
-        assertThat(receiver.row(new GroupId(1))).isEqualTo(new GroupRow(7, true, version, ONE));
+        assertThat(receiver.row(new GroupId(1))).isEqualTo(new GroupRow(7, true, version - FIRST, ONE));
     }
 
     /** Votes use the same link, so a growing backlog would let every election time out. */
@@ -77,7 +78,7 @@ class TableBacklogTest {
 
     @Test
     void anAcknowledgedTableDoesNotDelayTheNextOne() {
-        for (; version < 5; version++) {
+        for (; version < FIRST + 4; version++) {
             interval(1);
             assertCurrent();
         }
@@ -95,16 +96,16 @@ class TableBacklogTest {
     @Test
     void aSmallTableIsRepeatedInEachInterval() {
         interval(1);
-        sender.received(receiver.next(TWO, ONE, 1, Map::of), now);
+        sender.received(receiver.next(TWO, ONE, FIRST, Map::of), now);
         for (int i = 0; i < 3; i++) {
-            assertThat(sender.next(ONE, TWO, 2, Map::of).table()).isNotNull();
+            assertThat(sender.next(ONE, TWO, FIRST + 1, Map::of).table()).isNotNull();
         }
     }
 
     /** The first version of a run is random, so it can be lower than the last version of the previous run. */
     @Test
     void anAcknowledgementForThePreviousRunDoesNotEndTheWait() {
-        receiver.received(new HostHeartbeat(ONE, TWO, 1_000, 0, Map.of()), now);
+        receiver.received(new HostHeartbeat(ONE, TWO, FIRST + 1_000, 0, Map.of()), now);
         interval(0);
         interval(0);
         assertThat(link.stream().filter(sent -> sent.table() != null).count()).isEqualTo(1);
@@ -113,12 +114,12 @@ class TableBacklogTest {
     /** The leaders of a host that receives nothing step down, so its heartbeats must not confirm the old rows. */
     @Test
     void aSilentReceiverEndsTheWait() {
-        sender.received(new HostHeartbeat(TWO, ONE, 1, 0, Map.of()), now);
+        sender.received(new HostHeartbeat(TWO, ONE, FIRST, 0, Map.of()), now);
         interval(1);
         for (int i = 0; i < TIMEOUT; i++) {
             sender.expire(TIMEOUT, ++now);
         }
-        assertThat(sender.next(ONE, TWO, 2, this::table).version()).isEqualTo(2);
+        assertThat(sender.next(ONE, TWO, FIRST + 1, this::table).version()).isEqualTo(FIRST + 1);
     }
 
     @Test
@@ -126,14 +127,14 @@ class TableBacklogTest {
         HostedGroups groups = new HostedGroups(SharedTransport.Parts.NONE, () -> 0);
         HostHeartbeats host =
                 new HostHeartbeats(ONE, new NoPeers(), Timing.DEFAULT, () -> 0, groups, group -> Membership.NONE, 1);
-        host.receive(new HostHeartbeat(TWO, ONE, 1, 0, Map.of()));
+        host.receive(new HostHeartbeat(TWO, ONE, FIRST, 0, Map.of()));
         PeerHost peer = Objects.requireNonNull(host.peer(TWO));
 
-        host.notSent(peer.next(ONE, TWO, 1, this::table));
-        assertThat(peer.next(ONE, TWO, 1, this::table).table()).isNotNull();
-        host.notSent(peer.next(ONE, TWO, 1, this::table));
-        assertThat(peer.next(ONE, TWO, 1, this::table).table()).isNull();
+        host.notSent(peer.next(ONE, TWO, FIRST, this::table));
+        assertThat(peer.next(ONE, TWO, FIRST, this::table).table()).isNotNull();
+        host.notSent(peer.next(ONE, TWO, FIRST, this::table));
+        assertThat(peer.next(ONE, TWO, FIRST, this::table).table()).isNull();
         host.peerConnected(TWO, 1);
-        assertThat(peer.next(ONE, TWO, 1, this::table).table()).isNotNull();
+        assertThat(peer.next(ONE, TWO, FIRST, this::table).table()).isNotNull();
     }
 }

@@ -15,7 +15,6 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SharedTransport;
@@ -32,7 +31,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -316,7 +314,7 @@ final class DetectionHosts {
             receivers.put(group, receiver);
             hosts.stream()
                     .filter(peer -> !peer.equals(this))
-                    .forEach(peer -> receiver.peerConnected(peer.id, peer.id.value(), Set.of(PeerFeature.values())));
+                    .forEach(peer -> receiver.peerConnected(peer.id, peer.id.value()));
         }
 
         @Override
