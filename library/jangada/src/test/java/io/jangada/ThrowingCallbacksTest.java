@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.undeclared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +13,6 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.rig.RealRig;
 import java.io.OutputStream;
-import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -28,19 +28,6 @@ final class ThrowingCallbacksTest {
 
     @RegisterExtension
     final RealRig rig = RealRig.local();
-
-    interface Thrower {
-        <T extends Throwable> void raise() throws T;
-    }
-
-    /** Throws without a declaration, as Kotlin does. */
-    static void undeclared(Throwable failure) {
-        Object thrower = Proxy.newProxyInstance(
-                Thrower.class.getClassLoader(), new Class<?>[] {Thrower.class}, (proxy, method, arguments) -> {
-                    throw failure;
-                });
-        ((Thrower) thrower).<RuntimeException>raise();
-    }
 
     private record Failing(String call) implements StateMachine<String>, StateSnapshot {
         private void reach(String name) {
@@ -107,7 +94,6 @@ final class ThrowingCallbacksTest {
     void aCommandWhoseCheckFailsFreesNoSpace() throws Exception {
         try (RaftNode<String> node =
                 alone(new Failing("freesSpace")).diskReserve(1L << 50).start()) {
-
             node.readBarrier().get();
             assertThatThrownBy(node.propose(new byte[1])::get).hasCauseInstanceOf(OverloadedException.class);
         }

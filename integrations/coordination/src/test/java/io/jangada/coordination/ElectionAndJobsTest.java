@@ -1,5 +1,6 @@
 package io.jangada.coordination;
 
+import static io.jangada.rig.Outcomes.undeclared;
 import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -200,12 +201,12 @@ final class ElectionAndJobsTest {
             @Override
             public void elected(long token) {
                 events.add("fails");
-                Eventually.undeclared(new Throwable("planned"));
+                undeclared(new Throwable("planned"));
             }
 
             @Override
             public void revoked() {
-                Eventually.undeclared(new IOException("planned"));
+                undeclared(new IOException("planned"));
             }
         });
         assertThat(List.of(events.take(), events.take())).containsOnly("fails");
@@ -215,7 +216,7 @@ final class ElectionAndJobsTest {
     void aScheduleKeepsItsInstanceAfterAnyThrowable() throws Exception {
         first.schedule("job", Duration.ofMillis(10), (due, token) -> {
             tokens.add(token);
-            Eventually.undeclared(tokens.size() == 1 ? new AssertionError("planned") : new InterruptedException());
+            undeclared(tokens.size() == 1 ? new AssertionError("planned") : new InterruptedException());
         });
         until(() -> tokens.size() >= 3);
         assertThat(Set.copyOf(tokens)).hasSize(1);
@@ -225,7 +226,7 @@ final class ElectionAndJobsTest {
     void aListenerOfAMapContinuesAfterAnyThrowable() throws Exception {
         first.map("m").listen((key, value) -> {
             events.add(key);
-            Eventually.undeclared(new IOException("planned"));
+            undeclared(new IOException("planned"));
         });
         for (String key : List.of("a", "b")) {
             first.map("m").put(key, "v");

@@ -2,7 +2,6 @@ package io.jangada.coordination;
 
 import static io.jangada.rig.Outcomes.until;
 
-import java.lang.reflect.Proxy;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,18 +33,5 @@ final class Eventually {
         thread.setDaemon(true);
         thread.start();
         return result;
-    }
-
-    interface Thrower {
-        <T extends Throwable> void raise() throws T;
-    }
-
-    /** Throws without a declaration, as Kotlin does. */
-    static void undeclared(Throwable failure) {
-        Object thrower = Proxy.newProxyInstance(
-                Thrower.class.getClassLoader(), new Class<?>[] {Thrower.class}, (proxy, method, arguments) -> {
-                    throw failure;
-                });
-        ((Thrower) thrower).<RuntimeException>raise();
     }
 }

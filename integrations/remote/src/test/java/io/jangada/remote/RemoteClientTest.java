@@ -7,6 +7,7 @@ import static io.jangada.remote.ServedGroup.clientOf;
 import static io.jangada.remote.ServedGroup.read;
 import static io.jangada.rig.Outcomes.bytes;
 import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.undeclared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +26,6 @@ import io.jangada.session.SessionLimits;
 import io.jangada.testkit.net.FaultProxy;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -224,19 +224,6 @@ class RemoteClientTest {
         RemoteClient<String> client = group.own(clientOf(server).group("orders").connect());
         assertThatThrownBy(() -> client.propose(bytes("a"), Duration.ZERO).join())
                 .hasMessageContaining("timeout is");
-    }
-
-    interface Thrower {
-        <T extends Throwable> void raise() throws T;
-    }
-
-    /** Throws without a declaration, as Kotlin does. */
-    static void undeclared(Throwable failure) {
-        Object thrower = Proxy.newProxyInstance(
-                Thrower.class.getClassLoader(), new Class<?>[] {Thrower.class}, (proxy, method, arguments) -> {
-                    throw failure;
-                });
-        ((Thrower) thrower).<RuntimeException>raise();
     }
 
     @Test

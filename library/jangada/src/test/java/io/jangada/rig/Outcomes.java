@@ -15,6 +15,7 @@ import io.jangada.core.model.NodeId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -98,5 +99,18 @@ public final class Outcomes {
 
     public static void restore(RaftNode<?> leader, byte[] backup) throws IOException {
         leader.restoreSnapshot(new ByteArrayInputStream(backup), MINUTE);
+    }
+
+    interface Thrower {
+        <T extends Throwable> void raise() throws T;
+    }
+
+    /** Throws without a declaration, as Kotlin does. */
+    public static void undeclared(Throwable failure) {
+        Object thrower = Proxy.newProxyInstance(
+                Thrower.class.getClassLoader(), new Class<?>[] {Thrower.class}, (proxy, method, arguments) -> {
+                    throw failure;
+                });
+        ((Thrower) thrower).<RuntimeException>raise();
     }
 }

@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -47,7 +46,7 @@ public class RealRig implements AfterEachCallback, AutoCloseable {
     private static final Timing SHORTEST = Timing.ofMillis(50, 100, 150);
 
     private final @Nullable LocalNetwork network;
-    private final Map<Long, String> addresses = new HashMap<>();
+    private final Map<Long, String> addresses = new ConcurrentHashMap<>();
     private final Map<Long, RaftHost> hosts = new ConcurrentHashMap<>();
     private final Queue<RaftNode<?>> nodes = new ConcurrentLinkedQueue<>();
     private final Deque<AutoCloseable> parts = new ConcurrentLinkedDeque<>();
@@ -75,7 +74,7 @@ public class RealRig implements AfterEachCallback, AutoCloseable {
         return this;
     }
 
-    public synchronized String address(long id) {
+    public String address(long id) {
         return network != null
                 ? "n" + id + ":1"
                 : addresses.computeIfAbsent(id, key -> "127.0.0.1:" + FreePorts.next());
