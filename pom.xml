@@ -78,7 +78,7 @@
     <sqlite.version>3.53.4.0</sqlite.version>
     <nullaway.version>0.12.15</nullaway.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- The code of this generator runs with protobuf 3.25 and 4, and has the released superclasses (docs/dependencies.md). -->
+    <!-- The code of this generator runs with protobuf 3.25 and 4 (docs/dependencies.md). -->
     <protoc.version>3.25.9</protoc.version>
     <palantir-format.version>2.80.0</palantir-format.version>
     <picocli.version>4.7.7</picocli.version>
@@ -737,27 +737,6 @@
         <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options" -XX:ReservedCodeCacheSize=1g</jangada.test.jit>
         <jangada.test.checks>${jangada.checks}</jangada.test.checks>
       </properties>
-    </profile>
-    <profile>
-      <!-- For .ci/released-tests, which supplies the test classes that a release has compiled. -->
-      <id>released-classes</id>
-      <properties>
-        <jangada.excluded.tags>release | long</jangada.excluded.tags>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- Long simulations, soaks and repetitions: mvn -Plong verify -->

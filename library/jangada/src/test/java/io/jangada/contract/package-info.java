@@ -1,7 +1,4 @@
-/**
- * Tests of the promises of the manual, with a class for each page. Later releases run them unchanged, so they use only
- * exported packages, and assert only what a page says.
- */
+/** Tests of the promises of the manual, with a class for each page. They use only exported packages. */
 @NullMarked
 package io.jangada.contract;
 

@@ -1,4 +1,4 @@
-/** Tests of the promises of the manual. Later releases run them unchanged, so they use only exported packages. */
+/** Tests of the promises of the manual. They use only exported packages. */
 @NullMarked
 package io.jangada.coordination.contract;
 

@@ -33,9 +33,7 @@ final class HouseRules {
      */
     static final Set<String> FACADES = Set.of("io.jangada.node", "io.jangada.storage");
 
-    /**
-     * The plans, the scheduler and the events of the simulator are released in this package, and all parts use them.
-     */
+    /** This package has the plans, the scheduler and the events of the simulator, which all its parts use. */
     static final String SIMULATOR = "io.jangada.testkit.sim";
 
     /** The packages of the core from top to bottom. A package may use packages of its own line and of later lines. */

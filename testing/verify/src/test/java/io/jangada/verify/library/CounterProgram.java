@@ -3,6 +3,7 @@ package io.jangada.verify.library;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.verify.SourceTree;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,10 +28,11 @@ final class CounterProgram {
     static Path compile(Path folder, List<String> pathOptions, List<Path> sources) {
         Path classes = folder.resolve("classes");
         List<String> arguments = new ArrayList<>(pathOptions);
-        arguments.addAll(List.of("-proc:none", "--release", "17", "-d", classes.toString()));
+        arguments.addAll(List.of("-proc:none", "-encoding", "UTF-8", "--release", "17", "-d", classes.toString()));
         sources.forEach(file -> arguments.add(file.toString()));
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
-                .as("exit code of the compiler")
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new)))
+                .as("exit code of the compiler:%n%s", errors)
                 .isZero();
         return classes;
     }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the links, anchors and line lengths of all pages, and the names of our API in comparisons. */
+/** Checks the links, anchors and line lengths of all pages. */
 @Tag("slow")
 final class DocumentationTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)#]+)(#[^)]*)?\\)");
@@ -24,7 +24,6 @@ final class DocumentationTest {
     private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{Alnum}_ -]");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```");
     private static final int MAX_COLUMNS = 120;
-    private static final Pattern API_NAME = Pattern.compile("`([A-Z][\\w.]+)`");
 
     @Test
     void linkedFilesExist() {
@@ -85,29 +84,5 @@ final class DocumentationTest {
                     .forEach(line -> tooLong.add(SourceTree.root().relativize(page) + ": " + line));
         }
         assertThat(tooLong).isEmpty();
-    }
-
-    /** The page for users of other libraries names types and members of ours in the column "Jangada". */
-    @Test
-    void theApiHasTheNamesInComparisons() {
-        String api = String.join("\n", PublicApi.ofPublishedModules()).replace('$', '.');
-        List<String> missing = new ArrayList<>();
-        int found = 0;
-        int column = 0;
-        String page = SourceTree.read(SourceTree.root().resolve("docs/library/coming-from.md"));
-        for (String line : page.split("\n", -1)) {
-            List<String> cells = List.of(line.split(" \\| ?", -1));
-            column = cells.contains("Jangada") ? cells.indexOf("Jangada") : column;
-            Matcher name = API_NAME.matcher(line.startsWith("| ") ? cells.get(column) : "");
-            while (name.find()) {
-                found++;
-                Pattern declaration = Pattern.compile("\\." + name.group(1) + "[ (:]");
-                if (!declaration.matcher(api).find()) {
-                    missing.add(name.group(1));
-                }
-            }
-        }
-        assertThat(missing).isEmpty();
-        assertThat(found).isGreaterThan(50);
     }
 }

@@ -29,20 +29,28 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Follows docs/library/tutorial.md: takes the files from the page, and compiles the project after each step. */
-final class TutorialTest {
+class TutorialTest {
     private static final Pattern EDIT = Pattern.compile("(?s)Create `(\\S+)`:\n\n```java\n(.*?)```");
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    private final String page = SourceTree.read(SourceTree.root().resolve("docs/library/tutorial.md"));
     private final Path folder;
 
     TutorialTest(@TempDir Path folder) {
         this.folder = folder;
     }
 
+    /** Returns the source tree that has the page. */
+    Path root() {
+        return SourceTree.root();
+    }
+
+    private String page() {
+        return SourceTree.read(root().resolve("docs/library/tutorial.md"));
+    }
+
     @Test
     void eachStepCompiles() throws IOException {
-        assertThat(follow()).isEqualTo(page.split("```java", -1).length - 1).isPositive();
+        assertThat(follow()).isEqualTo(page().split("```java", -1).length - 1).isPositive();
     }
 
     @Test
@@ -83,7 +91,7 @@ final class TutorialTest {
     /** Returns the number of steps. */
     private int follow() throws IOException {
         Set<Path> main = new LinkedHashSet<>();
-        List<MatchResult> edits = EDIT.matcher(page).results().toList();
+        List<MatchResult> edits = EDIT.matcher(page()).results().toList();
         for (MatchResult edit : edits) {
             Path file = folder.resolve(edit.group(1));
             Files.createDirectories(file.getParent());

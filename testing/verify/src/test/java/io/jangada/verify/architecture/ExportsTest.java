@@ -1,0 +1,84 @@
+package io.jangada.verify.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
+import io.jangada.verify.SourceTree;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Compares the exported types with the user manual. */
+@Tag("slow")
+final class ExportsTest {
+    private static final Set<String> PACKAGES = HouseClasses.exportedPackages();
+    private static final List<JavaClass> EXPORTED = HouseClasses.ofAllModules().stream()
+            .filter(ExportsTest::isExported)
+            .toList();
+
+    private static boolean isExported(JavaClass type) {
+        return isVisible(type)
+                && type.getEnclosingClass()
+                        .map(ExportsTest::isExported)
+                        .orElse(PACKAGES.contains(type.getPackageName()));
+    }
+
+    private static boolean isVisible(HasModifiers element) {
+        return element.getModifiers().contains(JavaModifier.PUBLIC)
+                || element.getModifiers().contains(JavaModifier.PROTECTED);
+    }
+
+    private static Stream<JavaMember> members(JavaClass type) {
+        return type.getAllMembers().stream().filter(ExportsTest::isVisible);
+    }
+
+    private static String page(String name) {
+        return SourceTree.read(SourceTree.root().resolve("docs/library").resolve(name));
+    }
+
+    @Test
+    void theManualAndTheJavadocMarkTheSamePackagesAsLowLevel() {
+        String[] parts = page("api.md").split("## Low-level packages");
+        List<String> checked = new ArrayList<>();
+        for (Path file : SourceTree.files("package-info.java")) {
+            String source = SourceTree.read(file);
+            String name = source.replaceFirst("(?s).*\npackage ([\\w.]+);.*", "$1");
+            if (PACKAGES.contains(name) && file.toString().contains("src/main/")) {
+                assertThat(parts[source.contains("Low-level API") ? 1 : 0]).contains("`" + name + "`");
+                checked.add(name);
+            }
+        }
+        assertThat(checked).contains("io.jangada.api", "io.jangada.core");
+    }
+
+    /** The page for users of other libraries names types and members of ours in the column "Jangada". */
+    @Test
+    void theApiHasTheNamesInComparisons() {
+        String api = EXPORTED.stream()
+                .flatMap(type -> Stream.concat(
+                        Stream.of(type.getName()), members(type).map(each -> type.getName() + "." + each.getName())))
+                .collect(Collectors.joining("\n", "", "\n"))
+                .replace('$', '.');
+        Pattern name = Pattern.compile("`([A-Z][\\w.]+)`");
+        List<String> names = new ArrayList<>();
+        int column = 0;
+        for (String line : page("coming-from.md").split("\n", -1)) {
+            List<String> cells = List.of(line.split(" \\| ?", -1));
+            column = cells.contains("Jangada") ? cells.indexOf("Jangada") : column;
+            name.matcher(line.startsWith("| ") ? cells.get(column) : "")
+                    .results()
+                    .forEach(match -> names.add(match.group(1)));
+        }
+        assertThat(names).hasSizeGreaterThan(50);
+        assertThat(names).filteredOn(each -> !api.contains("." + each + "\n")).isEmpty();
+    }
+}
