@@ -9,11 +9,6 @@ import java.util.Map;
  */
 public record HostStatus(
         Groups groups, Memory memory, Traffic traffic, Log log, Map<GroupId, StateComparison> divergences) {
-    /** Creates the status of a host without divergences. */
-    public HostStatus(Groups groups, Memory memory, Traffic traffic, Log log) {
-        this(groups, memory, traffic, log, Map.of());
-    }
-
     /**
      * The numbers of the groups that have been started and are not closed.
      *

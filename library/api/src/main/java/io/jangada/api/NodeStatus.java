@@ -41,19 +41,7 @@ public record NodeStatus(
         this(health, raft, appliedIndex, failure, disk, removed, rejectedBy, waitingFor, null);
     }
 
-    /** Creates the status of a node that waits for nothing. */
-    public NodeStatus(
-            Health health,
-            RaftStatus raft,
-            long appliedIndex,
-            @Nullable Throwable failure,
-            DiskStatus disk,
-            boolean removed,
-            NodeId rejectedBy) {
-        this(health, raft, appliedIndex, failure, disk, removed, rejectedBy, null);
-    }
-
-    /** Creates the status of a node that no peer rejects. */
+    /** Creates the status of a node that no peer rejects and that waits for nothing. */
     public NodeStatus(
             Health health,
             RaftStatus raft,
@@ -61,7 +49,7 @@ public record NodeStatus(
             @Nullable Throwable failure,
             DiskStatus disk,
             boolean removed) {
-        this(health, raft, appliedIndex, failure, disk, removed, NodeId.NONE);
+        this(health, raft, appliedIndex, failure, disk, removed, NodeId.NONE, null);
     }
 
     /** Creates the status of a node that was not removed from its group. */

@@ -192,12 +192,6 @@ public final class LogInspection implements Closeable {
                 "Name the folder with which the node was started.");
     }
 
-    /** Returns the owner of the log in this folder. */
-    public static LogIdentity ownerOf(Path logFolder) throws IOException {
-        return LogIdentity.of(
-                FolderIdentity.load(new ReadOnlyDisk(RealDisk.open(logFolder))).owner());
-    }
-
     /**
      * Opens and closes the log of this folder, which makes the result of {@link #verdict} durable. Returns that log.
      *

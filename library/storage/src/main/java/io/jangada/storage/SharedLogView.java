@@ -64,11 +64,6 @@ public final class SharedLogView implements Storage {
         return new SnapshotHome(folder, identity(), space, log.random(), base, Math.max(base, start.commitIndex()));
     }
 
-    /** Returns the size and the counters of the whole shared log. */
-    public SharedLogUsage usage() {
-        return log.usage();
-    }
-
     @Override
     public boolean sharesSync() {
         return true;

@@ -7,7 +7,6 @@ import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.TxnRequest;
-import io.jangada.kv.mvcc.DeletionSize;
 import java.util.List;
 
 /** Properties of requests that decide whether they are proposed or read. */
@@ -22,14 +21,6 @@ public final class TxnRequests {
     /** Returns whether the request is a put, a new lease, or a transaction with a put in any branch. */
     public static boolean puts(KvRequest request) {
         return request.hasOperation(step -> step instanceof PutRequest || step instanceof LeaseGrantRequest);
-    }
-
-    /**
-     * Returns whether the request is a deletion, the end of a lease, or a transaction with a deletion and without a
-     * put.
-     */
-    public static boolean deletes(KvRequest request) {
-        return !puts(request) && DeletionSize.deletes(request);
     }
 
     /**

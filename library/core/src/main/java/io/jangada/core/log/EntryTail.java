@@ -17,10 +17,6 @@ final class EntryTail {
         first = nextIndex;
     }
 
-    long firstIndex() {
-        return first;
-    }
-
     long weight() {
         return weight;
     }

@@ -5,7 +5,6 @@ import io.jangada.api.internal.SafeText;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ArrayInput;
 import io.jangada.backup.store.ObjectDownloads;
-import io.jangada.backup.store.ObjectStore;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -25,10 +24,6 @@ public record ObjectReader(ObjectDownloads downloads, ArchiveKeys keys) {
     @FunctionalInterface
     public interface Reading<T> {
         T from(DataInputStream data) throws IOException;
-    }
-
-    public ObjectStore store() {
-        return downloads.store();
     }
 
     /** Announces the objects that are read next, in order, so that their downloads overlap. */

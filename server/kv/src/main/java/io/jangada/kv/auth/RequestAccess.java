@@ -29,17 +29,8 @@ public final class RequestAccess {
     /**
      * Checks a request from the log and returns its content.
      *
-     * @param leaseKeys returns the keys that are attached to a lease
-     * @throws KvException if the user may not send it, or if it has no user although authentication is enabled
-     */
-    public static KvRequest admit(AuthState state, KvRequest request, LongFunction<List<Bytes>> leaseKeys) {
-        return admit(state, request, (lease, action) -> leaseKeys.apply(lease).forEach(action));
-    }
-
-    /**
-     * Checks a request from the log like the other method, without a list of the keys of a lease.
-     *
      * @param leaseKeys runs an action for each key that is attached to a lease
+     * @throws KvException if the user may not send it, or if it has no user although authentication is enabled
      */
     public static KvRequest admit(AuthState state, KvRequest request, BiConsumer<Long, Consumer<Bytes>> leaseKeys) {
         if (!state.isEnabled()) {

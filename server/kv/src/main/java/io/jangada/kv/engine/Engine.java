@@ -34,11 +34,6 @@ public interface Engine extends AutoCloseable {
     /** Makes everything written so far durable. */
     void flush();
 
-    /** Returns a number that grows whenever later batches go to other files than earlier ones. */
-    default long flushes() {
-        return 0;
-    }
-
     /**
      * Tells the engine that most data from {@code from} to {@code to} was deleted, so that it can free the disk space.
      * This can take long.
@@ -85,11 +80,6 @@ public interface Engine extends AutoCloseable {
     /** Returns how many bytes can still be written; {@link Long#MAX_VALUE} without a limit. */
     default long usableBytes() {
         return Long.MAX_VALUE;
-    }
-
-    /** Returns the approximate size of the entries from {@code from} to {@code to} in bytes; 0 if it is unknown. */
-    default long sizeOf(byte[] from, byte[] to) {
-        return 0;
     }
 
     /** Returns the size on disk in bytes, including deleted data whose space has not been freed. */

@@ -3,16 +3,12 @@ package io.jangada.kv.engine;
 import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SizeApproximationFlag;
-import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -198,16 +194,6 @@ final class RocksDatabase implements AutoCloseable {
             db.flush(options);
         } catch (RocksDBException e) {
             throw failed("flush", e);
-        }
-    }
-
-    long sizeOf(byte[] from, byte[] to) {
-        try (Slice first = new Slice(from);
-                Slice last = new Slice(to)) {
-            return db.getApproximateSizes(
-                            List.of(new Range(first, last)),
-                            SizeApproximationFlag.INCLUDE_FILES,
-                            SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
         }
     }
 

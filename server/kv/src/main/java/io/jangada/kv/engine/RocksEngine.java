@@ -31,11 +31,6 @@ public final class RocksEngine implements Engine {
         this.reclaim = new RocksReclaim(database, folder);
     }
 
-    /** Returns how much direct memory all stores on disk use, whatever the limit of the JVM: none. */
-    public static long directMemoryBytes(long limitBytes) {
-        return 0;
-    }
-
     /** Loads the native library early. If that fails, {@link #open} tries again and reports the reason. */
     public static void preload() {
         try {
@@ -145,11 +140,6 @@ public final class RocksEngine implements Engine {
     @Override
     public long usableBytes() {
         return reclaim.usableBytes();
-    }
-
-    @Override
-    public long sizeOf(byte[] from, byte[] to) {
-        return database.sizeOf(from, to);
     }
 
     /** Does not count the files that a running rewrite creates or has replaced. */

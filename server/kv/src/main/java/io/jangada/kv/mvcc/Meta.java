@@ -103,12 +103,6 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
         writeTo(batch);
     }
 
-    /** Returns the log position and the revisions of this state, without whether the term is exact. */
-    static Meta of(Keyspace state) {
-        byte[] meta = state.get(RecordKeys.META);
-        return meta == null ? EMPTY : decode(meta);
-    }
-
     /** Returns the format version of a store. */
     static int formatOf(Keyspace keyspace) {
         byte[] format = keyspace.get(RecordKeys.FORMAT);

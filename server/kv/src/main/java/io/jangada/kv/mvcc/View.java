@@ -63,20 +63,6 @@ public final class View implements State, AutoCloseable {
         }
     }
 
-    /** Takes over a snapshot of the engine of a store, and reads all its rows. */
-    public static View load(Snapshot records) {
-        try {
-            Meta meta = Meta.of(records);
-            Owner none = new Owner(
-                    "a snapshot", new HistoryHolds(meta.compactRevision()), new ValueCache(), damage -> {}, () -> {});
-            return new View(
-                    records, meta, RowRecords.load(records, meta, new IndexRoom(IndexMemory.ofThisProcess())), none);
-        } catch (Throwable e) {
-            records.close();
-            throw e;
-        }
-    }
-
     public Meta meta() {
         return meta;
     }

@@ -1,6 +1,5 @@
 package io.jangada.kv.watch;
 
-import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.index.KeyRange;
 import io.jangada.kv.index.Moment;
 import io.jangada.kv.index.RowLog;
@@ -69,21 +68,6 @@ public final class Watches {
     private long published;
 
     private volatile @Nullable Throwable failure;
-
-    /**
-     * Creates an empty collection for the engine of a store.
-     *
-     * @param states provides a snapshot of the engine, which is closed after use; null if the store is closed
-     * @param executor calls the listeners
-     * @deprecated each call reads all keys of the snapshot; use {@link io.jangada.kv.KeyValueStore#watches}
-     */
-    @Deprecated
-    public Watches(Supplier<? extends @Nullable Snapshot> states, Executor executor) {
-        this(executor, () -> {
-            Snapshot state = states.get();
-            return state == null ? null : View.load(state);
-        });
-    }
 
     private Watches(Executor executor, Supplier<@Nullable View> states) {
         this.states = states;

@@ -339,11 +339,6 @@ public final class SafetyChecks {
         check(() -> freshReads.notOlderThan(node, sinceNanos, lastCommand));
     }
 
-    /** Returns whether this node has lost the snapshot before its log. */
-    public boolean lacksBeginning(NodeId node) {
-        return snapshotSafety.lacksBeginning(node);
-    }
-
     /** Returns the last entry that is durable on a node. */
     public long lastDurable(NodeId node) {
         return disk(node).lastDurable();
@@ -367,11 +362,6 @@ public final class SafetyChecks {
     /** Records that a client proposes the command with this serial number. */
     public void proposed(long serial) {
         check(() -> clientPromises.proposed(serial));
-    }
-
-    /** Records that a client received a success for this command. */
-    public void acknowledged(long serial) {
-        check(() -> clientPromises.acknowledged(serial));
     }
 
     /** Records that a client received a success for this command, with the index of its execution as the result. */

@@ -25,18 +25,6 @@ public record Machine(
         int snapshotEntries,
         long seed) {
 
-    public Machine withStorage(Storage other) {
-        return new Machine(config, other, snapshots, transport, stateMachine, clock, snapshotEntries, seed);
-    }
-
-    public Machine withSnapshots(SnapshotStore other) {
-        return new Machine(config, storage, other, transport, stateMachine, clock, snapshotEntries, seed);
-    }
-
-    public Machine withTransport(Transport other) {
-        return new Machine(config, storage, snapshots, other, stateMachine, clock, snapshotEntries, seed);
-    }
-
     /** Returns a copy with another state machine. A {@link Witness} stays, because it has no state to replace. */
     public Machine withStateMachine(StateMachine<Long> other) {
         if (stateMachine instanceof Witness) {

@@ -53,10 +53,6 @@ public final class SimStats {
         return counts.elections();
     }
 
-    public long committed() {
-        return counts.committed();
-    }
-
     public long acknowledged() {
         return counts.acknowledged();
     }
@@ -68,11 +64,6 @@ public final class SimStats {
     /** Returns the number of histories that could not be checked within the budget. */
     public long undecided() {
         return counts.undecided();
-    }
-
-    /** Returns the longest time from healing until a cluster was at rest, in longest election timeouts. */
-    public double slowestRest() {
-        return counts.slowestRest();
     }
 
     @Override
