@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Configuration;
 @AutoConfiguration(after = JangadaAutoConfiguration.class)
 @ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnSingleCandidate(type = "io.jangada.spring.NodeHealth$Source")
-public final class JangadaHealthAutoConfiguration {
+final class JangadaHealthAutoConfiguration {
     private static final String BEAN = "jangadaHealthIndicator";
     static final String BOOT_3 = "org.springframework.boot.actuate.health.HealthIndicator";
     static final String BOOT_4 = "org.springframework.boot.health.contributor.HealthIndicator";
