@@ -43,6 +43,14 @@ public final class SourceTree {
                 .toList();
     }
 
+    /** Returns whether this file of a source tree is a page of the user manual. */
+    public static boolean isUserPage(Path root, Path file) {
+        return file.toString().endsWith(".md")
+                && Stream.of("README.md", "docs/library", "docs/server")
+                        .map(root::resolve)
+                        .anyMatch(file::startsWith);
+    }
+
     private static final class Listing {
         static final List<Path> FILES = Files.exists(root().resolve(".git")) ? tracked() : walk();
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The class path of a program that depends only on {@code io.jangada:jangada}, selected from the class path of the
@@ -64,10 +65,11 @@ final class LibraryPath {
     static List<String> exportsOnly() {
         Map<String, ModuleReference> found = new HashMap<>();
         List<Path> rest = new ArrayList<>(ServerCommand.classPath());
-        rest.removeIf(entry -> entry.startsWith(SourceTree.root().resolve("examples")));
         for (Path entry : rest) {
             if (!NO_MODULES.matcher(entry.getFileName().toString()).matches()) {
-                ModuleFinder.of(entry).findAll().forEach(module -> found.putIfAbsent(module.descriptor().name(), module));
+                ModuleFinder.of(entry)
+                        .findAll()
+                        .forEach(module -> found.putIfAbsent(module.descriptor().name(), module));
             }
         }
         List<String> ours = found.values().stream()
@@ -85,8 +87,17 @@ final class LibraryPath {
                 module.descriptor().requires().forEach(required -> names.add(required.name()));
             }
         }
-        rest.removeAll(modules);
+        // The manifests of our programs would put all our modules on the class path too.
+        rest.removeIf(entry -> modules.contains(entry) || isOursOutside(entry, "testing/support"));
         return List.of("-p", join(modules), "--add-modules", String.join(",", ours), "-cp", join(rest));
+    }
+
+    /** Returns whether an entry is a module of this build outside these folders. */
+    static boolean isOursOutside(Path entry, String... folders) {
+        Path root = SourceTree.root();
+        return entry.startsWith(root)
+                && String.valueOf(entry.getParent()).endsWith("target")
+                && Stream.of(folders).map(root::resolve).noneMatch(entry::startsWith);
     }
 
     static String join(List<Path> entries) {

@@ -6,19 +6,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.jangada.verify.SourceTree;
 import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.ServerCommand;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -48,7 +46,8 @@ final class ReleasedManualTest {
         Path root = SourceTree.root();
         assumeTrue(
                 Files.exists(root.resolve(".git"))
-                        && run(root, "git", "rev-parse", "--is-shallow-repository").startsWith("false"),
+                        && run(root, "git", "rev-parse", "--is-shallow-repository")
+                                .startsWith("false"),
                 "needs the whole git history");
         String archive = build.resolve("release.tar").toString();
         run(root, "git", "archive", "-o", archive, COMMIT, "README.md", "config", "docs", "examples", "*/src/main/*");
@@ -62,7 +61,7 @@ final class ReleasedManualTest {
             files = all.filter(Files::isRegularFile).toList();
         }
         for (Path file : files) {
-            if (Snippets.isPage(tree, file) || file.startsWith(tree.resolve("examples"))) {
+            if (SourceTree.isUserPage(tree, file) || file.startsWith(tree.resolve("examples"))) {
                 Files.writeString(file, steps.apply(Files.readString(file)));
             }
         }
@@ -73,36 +72,37 @@ final class ReleasedManualTest {
 
     @Test
     void theExamplesPassTheirTests() {
+        List<Path> path = new ArrayList<>(ServerCommand.classPath());
         // Logback would write to the standard output, which has the answers of the programs.
-        String path = Stream.concat(
-                        Stream.of(classes, release.resolve("examples/src/test/resources")),
-                        ServerCommand.classPath().stream()
-                                .filter(entry -> !entry.startsWith(SourceTree.root().resolve("examples")))
-                                .filter(entry -> !entry.getFileName().toString().startsWith("logback-")))
-                .map(Path::toString)
-                .collect(Collectors.joining(File.pathSeparator));
+        path.removeIf(entry -> entry.getFileName().toString().startsWith("logback-")
+                || LibraryPath.isOursOutside(
+                        entry, "library", "integrations", "testing/testkit", "testing/support", "testing/verify"));
+        path.addAll(0, List.of(classes, release.resolve("examples/src/test/resources")));
         String output = run(
                 release.resolve("examples"),
                 ServerCommand.java(),
                 "-Xmx512m",
                 ServerCommand.SHORT_RUN,
                 "-cp",
-                path,
+                LibraryPath.join(path),
                 Runner.class.getName(),
                 classes.toString());
         assertThat(output).containsPattern("\\b[1-9]\\d+ tests successful");
     }
 
-    @Nested
-    final class Tutorial extends TutorialTest {
-        Tutorial(@TempDir Path folder) {
-            super(folder);
-        }
+    @Test
+    void theTutorialWorks(@TempDir Path forProgram, @TempDir Path forTests) throws Exception {
+        tutorialIn(forProgram).theDataFromTheClassPathIsRestoredOnTheModulePath();
+        tutorialIn(forTests).theTestsOfThePagePass();
+    }
 
-        @Override
-        Path root() {
-            return release;
-        }
+    private TutorialTest tutorialIn(Path folder) {
+        return new TutorialTest(folder) {
+            @Override
+            Path root() {
+                return release;
+            }
+        };
     }
 
     private static String run(Path folder, String... command) {

@@ -56,7 +56,9 @@ final class Snippets {
             .collect(Collectors.joining(
                     "", "import io.etcd.jetcd.Client; import java.net.URI; import org.junit.jupiter.api.Test;", "\n"));
 
-    /** The code that the pages leave to the reader, and the names of Spring, which is not on the path of these tests. */
+    /**
+     * The code that the pages leave to the reader, and the names of Spring, which is not on the path of these tests.
+     */
     private static final String READER = """
             package reader;
             public interface Names {
@@ -87,7 +89,8 @@ final class Snippets {
      */
     static Path compile(Path root, List<Path> files, UnaryOperator<String> edit, Path folder) throws IOException {
         Map<String, String> imports = files.stream()
-                .filter(file -> file.toString().endsWith(".java") && SourceTree.read(file).contains("\npublic "))
+                .filter(file -> file.toString().endsWith(".java")
+                        && SourceTree.read(file).contains("\npublic "))
                 .map(file -> OUR_SOURCE.matcher(file.toString().replace('\\', '/')))
                 .filter(Matcher::matches)
                 .collect(Collectors.toMap(
@@ -97,7 +100,7 @@ final class Snippets {
         for (Path file : files) {
             if (file.startsWith(root.resolve("examples")) && file.toString().matches(".*(?<!-info)\\.java")) {
                 sources.add(file);
-            } else if (isPage(root, file)) {
+            } else if (SourceTree.isUserPage(root, file)) {
                 String page = root.relativize(file).toString().replaceAll("\\W", "_");
                 Path pageFolder = Files.createDirectories(folder.resolve(page));
                 for (MatchResult block :
@@ -108,13 +111,6 @@ final class Snippets {
         }
         assertThat(sources).hasSizeGreaterThan(100);
         return CounterProgram.compile(folder, LibraryPath.exportsOnly(), sources);
-    }
-
-    static boolean isPage(Path root, Path file) {
-        return file.toString().endsWith(".md")
-                && Stream.of("README.md", "docs/library", "docs/server")
-                        .map(root::resolve)
-                        .anyMatch(file::startsWith);
     }
 
     private static List<Path> write(
