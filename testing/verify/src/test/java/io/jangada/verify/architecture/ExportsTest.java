@@ -8,8 +8,11 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import io.jangada.verify.SourceTree;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,10 +23,17 @@ import org.junit.jupiter.api.Test;
 /** Compares the exported types with the user manual. */
 @Tag("slow")
 final class ExportsTest {
+    /**
+     * JUnit loads the first type for {@code WithJangada}. Other modules of ours use the rest, which depend on the
+     * internals of their packages.
+     */
+    private static final List<String> PUBLIC_FOR_OUR_CODE =
+            List.of("JangadaExtension", "ExtensionCodec", "LogInspection", "MemberLookup");
+
+    private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`.*?`");
     private static final Set<String> PACKAGES = HouseClasses.exportedPackages();
-    private static final List<JavaClass> EXPORTED = HouseClasses.ofAllModules().stream()
-            .filter(ExportsTest::isExported)
-            .toList();
+    private static final List<JavaClass> EXPORTED =
+            HouseClasses.ofAllModules().stream().filter(ExportsTest::isExported).toList();
 
     private static boolean isExported(JavaClass type) {
         return isVisible(type)
@@ -43,6 +53,35 @@ final class ExportsTest {
 
     private static String page(String name) {
         return SourceTree.read(SourceTree.root().resolve("docs/library").resolve(name));
+    }
+
+    /** A nested type counts with its enclosing type. Exceptions need no page, because the Javadoc names them. */
+    @Test
+    void theManualNamesOrNeedsEachExportedType() {
+        Set<String> shown = SourceTree.files(".md").stream()
+                .filter(page -> SourceTree.isUserPage(SourceTree.root(), page))
+                .flatMap(page -> CODE.matcher(SourceTree.read(page)).results())
+                .flatMap(code -> Stream.of(code.group().split("\\W+")))
+                .collect(Collectors.toSet());
+        Queue<JavaClass> needed = EXPORTED.stream()
+                .filter(type -> type.isAssignableTo(Throwable.class)
+                        || (type.isTopLevelClass() && shown.contains(type.getSimpleName())))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        Set<JavaClass> others = new HashSet<>(EXPORTED);
+        while (!needed.isEmpty()) {
+            JavaClass type = needed.remove();
+            if (others.remove(type)) {
+                needed.addAll(type.getAllClassesSelfIsAssignableTo());
+                needed.addAll(type.getPermittedSubclasses().orElse(Set.of()));
+                members(type).forEach(member -> needed.addAll(member.getAllInvolvedRawTypes()));
+                others.stream()
+                        .filter(each -> each.getName().startsWith(type.getName() + "$"))
+                        .forEach(needed::add);
+            }
+        }
+        assertThat(others.stream().filter(JavaClass::isTopLevelClass).map(JavaClass::getSimpleName))
+                .as("exported types that the manual does not need; move them to an internal package")
+                .containsExactlyInAnyOrderElementsOf(PUBLIC_FOR_OUR_CODE);
     }
 
     @Test
