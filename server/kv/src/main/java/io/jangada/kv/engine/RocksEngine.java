@@ -142,11 +142,6 @@ public final class RocksEngine implements Engine {
         return reclaim.usableBytes();
     }
 
-    @Override
-    public long sizeOf(byte[] from, byte[] to) {
-        return database.sizeOf(from, to);
-    }
-
     /** Does not count the files that a running rewrite creates or has replaced. */
     @Override
     public long sizeBytes() {
