@@ -1,0 +1,138 @@
+package io.jangada.verify.stored;
+
+import io.jangada.objects.Command;
+import io.jangada.objects.CommandContext;
+import io.jangada.objects.Replicated;
+import io.jangada.objects.Table;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A replicated object in either mode. The fixtures contain the names of these classes and of their fields. */
+final class ObjectsProgram implements Program {
+    private final Fixture fixture;
+    private final Replicated<Shop> shop;
+    private final CompletableFuture<Replicated<Shop>> started = new CompletableFuture<>();
+    private final CompletableFuture<String> undelivered = new CompletableFuture<>();
+
+    static final class Shop {
+        final Map<String, Order> orders;
+        long commands;
+
+        Shop(Map<String, Order> orders) {
+            this.orders = orders;
+        }
+    }
+
+    record Order(Instant time, long random, List<String> notes) {}
+
+    record Ordered(String name) {}
+
+    /** Stores an order. Its name selects a further effect. */
+    record Add(String name) implements Command<Shop, Boolean> {
+        @Override
+        public Boolean applyTo(Shop state, CommandContext context) {
+            state.commands++;
+            state.orders.put(name, new Order(context.now(), context.random().nextLong(), List.of("é", name)));
+            switch (name) {
+                case "delivered", "undelivered" -> context.emit(new Ordered(name));
+                case "schedule" -> context.schedule("timer", Instant.parse("2200-01-01T00:00:00Z"), new Add("late"));
+                case "fail" -> throw new IllegalStateException("The deprecated mode keeps this order");
+                default -> {}
+            }
+            return true;
+        }
+    }
+
+    /** Returns whether the timer exists, and keeps it. */
+    record HasTimer() implements Command<Shop, Boolean> {
+        @Override
+        public Boolean applyTo(Shop state, CommandContext context) {
+            boolean exists = context.cancel("timer");
+            if (exists) {
+                context.schedule("timer", Instant.parse("2200-01-01T00:00:00Z"), new Add("late"));
+            }
+            return exists;
+        }
+    }
+
+    ObjectsProgram(Fixture fixture) throws IOException {
+        this.fixture = fixture;
+        Replicated.Builder<Shop> builder = fixture.has("deprecated")
+                ? deprecatedMode().commands(Add.class)
+                : Replicated.transactional(() -> new Shop(new Table<>())).commands(Add.class, HasTimer.class);
+        shop = builder.onEvent(Ordered.class, this::deliver)
+                .directory(fixture.data())
+                .node(fixture::alone)
+                .start();
+        started.complete(shop);
+    }
+
+    @Deprecated
+    private static Replicated.Builder<Shop> deprecatedMode() {
+        return Replicated.builder(() -> new Shop(new TreeMap<>()));
+    }
+
+    private void deliver(long id, Ordered event) {
+        if (event.name.equals("undelivered")) {
+            undelivered.complete("event " + id + ": " + event.name);
+            throw new IllegalStateException("This event stays in the queue");
+        }
+        started.join().execute(new Add("listener")).join();
+    }
+
+    @Override
+    public void writeStart() throws Exception {
+        add("first");
+        add(fixture.has("deprecated") ? "second" : "schedule");
+        fixture.snapshot(shop.node());
+    }
+
+    @Override
+    public void writeTail() throws Exception {
+        add("delivered");
+        add("undelivered");
+        undelivered.get(Fixture.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        shop.execute(new Add("fail")).exceptionally(failure -> false).join();
+        add("last");
+    }
+
+    @Override
+    public void add(String text) {
+        shop.execute(new Add(text)).join();
+    }
+
+    @Override
+    public List<String> content() throws Exception {
+        List<String> content = new ArrayList<>();
+        content.add(undelivered.get(Fixture.LIMIT.toSeconds(), TimeUnit.SECONDS));
+        content.addAll(shop.read(ObjectsProgram::linesOf).join());
+        if (!fixture.has("deprecated")) {
+            content.add("timer " + shop.execute(new HasTimer()).join());
+        }
+        return content;
+    }
+
+    private static List<String> linesOf(Shop state) {
+        List<String> lines = new ArrayList<>(List.of("repeated commands " + (state.commands - state.orders.size())));
+        state.orders.forEach(
+                (name, order) -> lines.add(name + " " + order.time + " " + order.random + " " + order.notes));
+        return lines;
+    }
+
+    @Override
+    public void backUp(Path file) throws IOException {
+        Fixture.export(shop.node(), file);
+    }
+
+    @Override
+    public void close() {
+        shop.close();
+    }
+}
