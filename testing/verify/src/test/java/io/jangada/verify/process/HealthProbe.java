@@ -12,9 +12,14 @@ public final class HealthProbe {
 
     /** Returns whether the member at {@code host:port} is healthy: it has a leader and answers a linearizable read. */
     public static boolean isHealthy(String endpoint) {
+        return isHealthy(endpoint, "");
+    }
+
+    /** Returns the same with a query, such as {@code ?exclude=NOSPACE}. */
+    public static boolean isHealthy(String endpoint, String query) {
         try {
             HttpURLConnection connection = (HttpURLConnection)
-                    URI.create("http://" + endpoint + "/health").toURL().openConnection();
+                    URI.create("http://" + endpoint + "/health" + query).toURL().openConnection();
             connection.setConnectTimeout(LIMIT_MILLIS);
             connection.setReadTimeout(LIMIT_MILLIS);
             try {

@@ -25,7 +25,7 @@ final class CoordinationProgram implements Program {
     }
 
     @Override
-    public void writeStart() throws InterruptedException {
+    public void writeStart() {
         add("first");
         coordination.counter("first").addAndGet(17);
         coordination.map("map").until(Instant.parse("2200-01-01T00:00:00Z")).put("expiring", "late");
@@ -56,7 +56,8 @@ final class CoordinationProgram implements Program {
         List<String> content = new ArrayList<>();
         coordination.map("map").entries().forEach((key, value) -> content.add(key + "=" + value));
         for (String counter : List.of("first", "tail")) {
-            content.add("counter " + counter + "=" + coordination.counter(counter).get());
+            content.add(
+                    "counter " + counter + "=" + coordination.counter(counter).get());
         }
         for (ClaimInfo claim : coordination.claims("")) {
             content.add(List.of(claim.resource(), claim.instance(), claim.thread(), claim.permits(), claim.token())

@@ -99,8 +99,14 @@ final class EtcdData {
                             .setKey(bytes("key"))
                             .setRangeEnd(bytes("kez")))
                     .build());
-            auth().userAdd(AuthUserAddRequest.newBuilder().setName(user).setPassword(user).build());
-            auth().userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(user).build());
+            auth().userAdd(AuthUserAddRequest.newBuilder()
+                    .setName(user)
+                    .setPassword(user)
+                    .build());
+            auth().userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser(user)
+                    .setRole(user)
+                    .build());
         }
     }
 
@@ -125,12 +131,16 @@ final class EtcdData {
         RangeRequest.Builder all = RangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"));
         long last = kv().range(all.build()).getHeader().getRevision();
         for (long revision = 1; revision <= last; revision++) {
-            lines.add("revision " + revision + ": " + keys(all.setRevision(revision).build()));
+            lines.add("revision " + revision + ": "
+                    + keys(all.setRevision(revision).build()));
         }
         if (fixture.has("leases")) {
-            for (LeaseStatus listed : leases().leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList()) {
-                var lease = leases().leaseTimeToLive(
-                        LeaseTimeToLiveRequest.newBuilder().setID(listed.getID()).setKeys(true).build());
+            for (LeaseStatus listed : leases().leaseLeases(LeaseLeasesRequest.getDefaultInstance())
+                    .getLeasesList()) {
+                var lease = leases().leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
+                        .setID(listed.getID())
+                        .setKeys(true)
+                        .build());
                 lines.add("lease " + lease.getID() + " " + lease.getGrantedTTL() + " "
                         + lease.getKeysList().stream().map(EtcdData::text).toList());
             }
@@ -147,7 +157,10 @@ final class EtcdData {
 
     private String keys(RangeRequest request) {
         try {
-            return kv().range(request).getKvsList().stream().map(EtcdData::text).toList().toString();
+            return kv().range(request).getKvsList().stream()
+                    .map(EtcdData::text)
+                    .toList()
+                    .toString();
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
                 throw e;
@@ -157,12 +170,15 @@ final class EtcdData {
     }
 
     private void addUsersAndRoles(List<String> lines) {
-        for (String user : auth().userList(AuthUserListRequest.getDefaultInstance()).getUsersList()) {
+        for (String user :
+                auth().userList(AuthUserListRequest.getDefaultInstance()).getUsersList()) {
             token(user);
-            var roles = auth().userGet(AuthUserGetRequest.newBuilder().setName(user).build());
+            var roles =
+                    auth().userGet(AuthUserGetRequest.newBuilder().setName(user).build());
             lines.add("user " + user + " " + roles.getRolesList());
         }
-        for (String role : auth().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList()) {
+        for (String role :
+                auth().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList()) {
             auth().roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build())
                     .getPermList()
                     .forEach(each -> lines.add("role " + role + " " + each.getPermType() + " " + text(each.getKey())
@@ -188,7 +204,10 @@ final class EtcdData {
 
     private String token(String user) {
         return AuthGrpc.newBlockingStub(anonymous)
-                .authenticate(AuthenticateRequest.newBuilder().setName(user).setPassword(user).build())
+                .authenticate(AuthenticateRequest.newBuilder()
+                        .setName(user)
+                        .setPassword(user)
+                        .build())
                 .getToken();
     }
 

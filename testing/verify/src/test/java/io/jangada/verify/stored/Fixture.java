@@ -52,7 +52,8 @@ record Fixture(String name, Path folder, String release) {
             case "node", "list", "host", "rocksdb" -> new GroupProgram(this);
             case "objects" -> new ObjectsProgram(this);
             case "coordination" -> new CoordinationProgram(this);
-            default -> throw new IllegalArgumentException(name + " starts with no program of docs/internals/fixtures.md");
+            default ->
+                throw new IllegalArgumentException(name + " starts with no program of docs/internals/fixtures.md");
         };
     }
 

@@ -55,15 +55,22 @@ final class GroupProgram implements Program {
         } else if (fixture.has("rocksdb")) {
             startRocksDb();
         } else {
-            startNode("");
+            startNode();
         }
     }
 
-    private void startNode(String skipped) throws IOException {
+    private void startNode() throws IOException {
         Lines lines = new Lines(fixture);
         machines.add(lines);
         Jangada<?> node = fixture.alone(Jangada.builder(wrap(lines))).directory(fixture.data());
-        replicas.add(new Replica((skipped.isEmpty() ? node : node.skipEntries(skipped)).start(), lines::content));
+        if (Files.exists(skipSetting())) {
+            node.skipEntries(Files.readString(skipSetting()));
+        }
+        replicas.add(new Replica(node.start(), lines::content));
+    }
+
+    private Path skipSetting() {
+        return fixture.folder().resolve("skipEntries.txt");
     }
 
     private void startList() throws IOException {
@@ -90,7 +97,8 @@ final class GroupProgram implements Program {
                 .start();
         host = started;
         List<GroupId> stored = started.groups();
-        for (GroupId group : stored.isEmpty() ? Stream.of(7L, 8L, 300L).map(GroupId::new).toList() : stored) {
+        for (GroupId group :
+                stored.isEmpty() ? Stream.of(7L, 8L, 300L).map(GroupId::new).toList() : stored) {
             Lines lines = new Lines(fixture);
             Jangada<?> node = started.group(group, wrap(lines)).requestTimeout(Fixture.LIMIT);
             replicas.add(new Replica(node.start(), lines::content));
@@ -146,10 +154,17 @@ final class GroupProgram implements Program {
             add("large " + command + " ".repeat(200_000));
         }
         if (fixture.has("skip")) {
-            first.node.propose("poison".getBytes(UTF_8)).exceptionally(failure -> null).join();
-            String failure = first.node.readBarrier().handle((index, error) -> "" + error).join();
+            first.node
+                    .propose("poison".getBytes(UTF_8))
+                    .handle((result, error) -> "")
+                    .join();
+            String failure = first.node
+                    .readBarrier()
+                    .handle((index, error) -> "" + error)
+                    .join();
             replicas.remove(0).node.close();
-            startNode(failure.replaceAll("(?s).*skipEntries=([\\w-]+).*", "$1"));
+            Files.writeString(skipSetting(), failure.replaceAll("(?s).*skipEntries=([\\w-]+).*", "$1"));
+            startNode();
         }
         if (fixture.has("outvoted")) {
             Replica wrong = replicas.remove(2);

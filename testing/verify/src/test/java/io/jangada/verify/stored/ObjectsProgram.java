@@ -42,7 +42,7 @@ final class ObjectsProgram implements Program {
             state.orders.put(name, new Order(context.now(), context.random().nextLong(), List.of("é", name)));
             switch (name) {
                 case "delivered", "undelivered" -> context.emit(new Ordered(name));
-                case "schedule" -> context.schedule("timer", Instant.parse("2200-01-01T00:00:00Z"), new Add("late"));
+                case "schedule" -> schedule(context);
                 case "fail" -> throw new IllegalStateException("The deprecated mode keeps this order");
                 default -> {}
             }
@@ -56,10 +56,14 @@ final class ObjectsProgram implements Program {
         public Boolean applyTo(Shop state, CommandContext context) {
             boolean exists = context.cancel("timer");
             if (exists) {
-                context.schedule("timer", Instant.parse("2200-01-01T00:00:00Z"), new Add("late"));
+                schedule(context);
             }
             return exists;
         }
+    }
+
+    private static void schedule(CommandContext context) {
+        context.schedule("timer", Instant.parse("2200-01-01T00:00:00Z"), new Add("late"));
     }
 
     ObjectsProgram(Fixture fixture) throws IOException {
@@ -88,7 +92,7 @@ final class ObjectsProgram implements Program {
     }
 
     @Override
-    public void writeStart() throws Exception {
+    public void writeStart() {
         add("first");
         add(fixture.has("deprecated") ? "second" : "schedule");
         fixture.snapshot(shop.node());

@@ -46,10 +46,17 @@ final class ServerProgram implements Program {
         if (fixture.has("encrypted") && !Files.exists(key())) {
             run(List.of("age-keygen", "-o", key().toString()));
         }
-        for (String name : names) {
-            start(name);
+        try {
+            for (String name : names) {
+                start(name);
+            }
+            String query = fixture.has("alarm") ? "?exclude=NOSPACE" : "";
+            await(() -> names.stream().allMatch(name -> HealthProbe.isHealthy(endpoint(name), query)));
+        } catch (IOException | RuntimeException | AssertionError failure) {
+            kill();
+            close();
+            throw failure;
         }
-        await(() -> names.stream().map(this::endpoint).allMatch(HealthProbe::isHealthy));
     }
 
     private void start(String name) throws IOException {
@@ -114,7 +121,8 @@ final class ServerProgram implements Program {
 
     private List<String> withKey(List<String> flags) {
         return fixture.has("encrypted")
-                ? Stream.concat(flags.stream(), Stream.of("--identity=" + key())).toList()
+                ? Stream.concat(flags.stream(), Stream.of("--identity=" + key()))
+                        .toList()
                 : flags;
     }
 
@@ -206,7 +214,7 @@ final class ServerProgram implements Program {
                 TreeRemoval.remove(fixture.data());
             }
         } finally {
-            processes.forEach(ChildProcess::close);
+            kill();
             TreeRemoval.remove(scratch);
         }
     }

@@ -20,7 +20,7 @@ final class StoredDataTest {
     static List<String> fixtures() throws IOException {
         try (Stream<Path> files = Files.list(FixtureZip.FOLDER)) {
             return files.map(file -> file.getFileName().toString().replace(".zip", ""))
-                    .filter(name -> name.contains(System.getProperty("fixtures", "")))
+                    .filter(name -> name.matches(System.getProperty("fixtures", ".*")))
                     .sorted()
                     .toList();
         }
