@@ -6,6 +6,11 @@ module io.jangada.core {
 
     exports io.jangada.core;
     exports io.jangada.core.config;
+    exports io.jangada.core.event to
+            io.jangada.node;
+    exports io.jangada.core.internal to
+            io.jangada,
+            io.jangada.node;
     exports io.jangada.core.membership to
             io.jangada.admin,
             io.jangada.api,
@@ -19,6 +24,8 @@ module io.jangada.core {
     exports io.jangada.core.notice to
             io.jangada.node,
             io.jangada.testkit;
+    exports io.jangada.core.protocol to
+            io.jangada.node;
     exports io.jangada.core.quorum to
             io.jangada.node,
             io.jangada.server;
@@ -26,4 +33,6 @@ module io.jangada.core {
             io.jangada.node,
             io.jangada.testkit;
     exports io.jangada.core.step;
+    exports io.jangada.core.trace to
+            io.jangada.testkit;
 }

@@ -6,6 +6,13 @@ module io.jangada.storage {
     requires static transitive org.jspecify;
 
     exports io.jangada.storage;
+    exports io.jangada.storage.device to
+            io.jangada,
+            io.jangada.backup,
+            io.jangada.kv,
+            io.jangada.rocksdb,
+            io.jangada.server,
+            io.jangada.testkit;
     exports io.jangada.storage.disk;
     exports io.jangada.storage.file to
             io.jangada;

@@ -11,12 +11,21 @@ module io.jangada.kv {
     requires org.slf4j;
     requires rocksdbjni;
 
-    exports io.jangada.kv;
-    exports io.jangada.kv.auth;
-    exports io.jangada.kv.engine;
-    exports io.jangada.kv.lease;
-    exports io.jangada.kv.model;
-    exports io.jangada.kv.watch;
+    exports io.jangada.kv to
+            io.jangada.backup,
+            io.jangada.server;
+    exports io.jangada.kv.auth to
+            io.jangada.server;
+    exports io.jangada.kv.engine to
+            io.jangada.server;
+    exports io.jangada.kv.lease to
+            io.jangada.server;
+    exports io.jangada.kv.model to
+            io.jangada.backup,
+            io.jangada.server;
+    exports io.jangada.kv.watch to
+            io.jangada.backup,
+            io.jangada.server;
     // The server converts the stream of a state from and to the files of etcd.
     exports io.jangada.kv.encoding to
             io.jangada.server;

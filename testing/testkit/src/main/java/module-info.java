@@ -10,12 +10,7 @@ module io.jangada.testkit {
     requires org.slf4j;
     requires static transitive org.jspecify;
 
-    exports io.jangada.testkit.check;
     exports io.jangada.testkit.cluster;
     exports io.jangada.testkit.conformance;
-    exports io.jangada.testkit.disk;
-    exports io.jangada.testkit.history;
     exports io.jangada.testkit.machine;
-    exports io.jangada.testkit.net;
-    exports io.jangada.testkit.sim;
 }

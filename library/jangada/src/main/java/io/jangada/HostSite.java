@@ -4,7 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
-import io.jangada.core.model.ReplicaIncarnation;
+import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.transport.AddressReader;

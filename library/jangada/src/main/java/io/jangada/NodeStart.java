@@ -11,7 +11,7 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.session.SessionStateMachine;
-import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.device.MemoryDisk;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.util.Set;

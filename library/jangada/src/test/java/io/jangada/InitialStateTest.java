@@ -18,7 +18,7 @@ import io.jangada.storage.LogOptions;
 import io.jangada.storage.NodeFolder;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.storage.SegmentedLog;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

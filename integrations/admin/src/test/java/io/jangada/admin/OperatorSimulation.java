@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.RaftHost;
+import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.ReplicaIncarnation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

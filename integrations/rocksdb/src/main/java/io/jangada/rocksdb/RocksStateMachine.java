@@ -8,7 +8,7 @@ import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.LogPosition;
 import io.jangada.session.DurableStateMachine;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,6 +5,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
+import io.jangada.core.protocol.Raft;
 
 /**
  * The state of a {@link Raft} at one moment.

@@ -1,5 +1,5 @@
 /**
- * The entry point of the protocol: {@link io.jangada.core.Raft}.
+ * The status of the protocol on one node.
  *
  * <p><b>Low-level API.</b> Most programs need only {@link RaftStatus}.
  */

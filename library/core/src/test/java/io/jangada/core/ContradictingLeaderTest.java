@@ -7,11 +7,11 @@ import static io.jangada.core.Core.command;
 import static io.jangada.core.Core.expectNothing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.model.Entry;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,8 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Recovered;
 import io.jangada.core.config.Timing;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Proposal;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
@@ -20,9 +23,7 @@ import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.Promised;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.Proposal;
+import io.jangada.core.protocol.Raft;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,6 +9,7 @@ import static io.jangada.core.Core.expectPromise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.config.Limits;
+import io.jangada.core.event.Effects;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
@@ -21,7 +22,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import java.util.List;
 import java.util.Map;

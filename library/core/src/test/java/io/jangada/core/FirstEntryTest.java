@@ -8,6 +8,8 @@ import static io.jangada.core.Core.expectMessages;
 import static io.jangada.core.Core.expectNothing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.CommitNotice;
@@ -19,8 +21,6 @@ import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

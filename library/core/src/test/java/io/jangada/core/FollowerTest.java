@@ -10,6 +10,8 @@ import static io.jangada.core.Core.expectNothing;
 import static io.jangada.core.Core.expectPromise;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Refusal;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ForwardOutcome;
@@ -26,8 +28,6 @@ import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Refusal;
 import io.jangada.core.step.WriteBatch;
 import java.util.List;
 import org.junit.jupiter.api.Test;

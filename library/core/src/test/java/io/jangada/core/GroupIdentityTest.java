@@ -4,6 +4,8 @@ import static io.jangada.core.Core.A;
 import static io.jangada.core.Core.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.Message;
@@ -13,8 +15,6 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,6 +6,8 @@ import static io.jangada.core.Core.ME;
 import static io.jangada.core.Core.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
@@ -15,8 +17,6 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

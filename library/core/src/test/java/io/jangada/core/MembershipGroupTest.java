@@ -3,6 +3,7 @@ package io.jangada.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.config.Limits;
+import io.jangada.core.event.Event;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.model.ChangeRefusal;
@@ -11,7 +12,6 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Event;
 import io.jangada.core.step.TransferOutcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;

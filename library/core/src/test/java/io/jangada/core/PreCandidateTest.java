@@ -11,6 +11,8 @@ import static io.jangada.core.Core.expectPromise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.config.Limits;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Refusal;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.message.AppendResponse;
@@ -23,8 +25,6 @@ import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Refusal;
 import io.jangada.core.step.WriteBatch;
 import java.util.List;
 import org.junit.jupiter.api.Test;

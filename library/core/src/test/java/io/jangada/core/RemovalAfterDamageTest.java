@@ -5,7 +5,8 @@ import static io.jangada.core.Core.B;
 import static io.jangada.core.Core.ME;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.RemovalReport;
@@ -18,7 +19,6 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.TermStart;
-import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -10,8 +10,10 @@ import static io.jangada.core.Core.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.config.Limits;
-import io.jangada.core.config.Recovered;
 import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.message.AppendRequest;
@@ -30,8 +32,6 @@ import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.TermStart;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -12,6 +12,9 @@ import static io.jangada.core.Core.expectNothing;
 import static io.jangada.core.Core.expectPromise;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Refusal;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardRequest;
@@ -23,9 +26,6 @@ import io.jangada.core.model.DiskStall;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.model.SpaceLevel;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.Refusal;
 import org.junit.jupiter.api.Test;
 
 /** The behaviour of a node while its disk is nearly full, and the report of a disk that hangs. */
@@ -172,8 +172,8 @@ class SpaceTest {
         core.read(3);
         core.receive(new HeartbeatResponse(A, ME, 5, 1, 4, 4, HeartbeatResponse.NO_SPACE));
         core.receive(new HeartbeatResponse(B, ME, 5, 1, 4, 4, HeartbeatResponse.NO_SPACE));
-        assertThat(core.raft.isSteady(peer -> true, core.now)).isTrue();
+        assertThat(core.raft.nextDeadline(peer -> true, core.now)).isEqualTo(Long.MAX_VALUE);
         assertThat(core.propose(7).refused()).containsExactly(new Effects.Refused(7, Refusal.NO_SPACE, ME));
-        assertThat(core.raft.isSteady(peer -> true, core.now)).isFalse();
+        assertThat(core.raft.nextDeadline(peer -> true, core.now)).isEqualTo(core.raft.nextDeadline());
     }
 }

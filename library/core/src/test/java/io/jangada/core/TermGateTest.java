@@ -8,6 +8,7 @@ import static io.jangada.core.Core.expectNothing;
 import static io.jangada.core.Core.expectPromise;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.event.Effects;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.CommitNotice;
@@ -30,7 +31,6 @@ import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.seeds.Seeds;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package io.jangada.node;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.api.GroupId;
 import io.jangada.api.Leadership;
 import io.jangada.api.MetricsListener;
@@ -21,14 +20,15 @@ import io.jangada.api.spi.CommandIntake;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
+import io.jangada.core.event.Event;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Event;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.leadership.LeaderExit;
@@ -43,7 +43,6 @@ import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
-import io.jangada.node.restore.StateReplacement;
 import io.jangada.node.running.CurrentConfig;
 import io.jangada.node.running.InboxReceiver;
 import io.jangada.node.running.InboxWriter;
@@ -314,17 +313,6 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
                 new RestoreRequest(backup, reader, deadlineNanos(requirePositive(timeout)), writer.appliedFuture());
         writer.restore(restore);
         return new Restore(restore);
-    }
-
-    /**
-     * Replaces log and state of an only voter by its newest snapshot, if that is of its term and later than its log.
-     *
-     * @deprecated the stored snapshot also takes effect at a restart if this call has none. Use {@link #restore}
-     */
-    @Deprecated
-    public void replaceBy(SnapshotMeta stored) {
-        StateReplacement.requireNewest(stored, applier);
-        inbox.run(turn -> StateReplacement.run(stored, turn));
     }
 
     /** Adds to the system property {@code jangada.skipEntries} for this node. Call it before the start. */

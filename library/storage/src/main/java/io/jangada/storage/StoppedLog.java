@@ -1,9 +1,9 @@
 package io.jangada.storage;
 
 import io.jangada.api.spi.Storage;
+import io.jangada.storage.device.MemoryDisk;
+import io.jangada.storage.device.RealDisk;
 import io.jangada.storage.disk.Disk;
-import io.jangada.storage.disk.MemoryDisk;
-import io.jangada.storage.disk.RealDisk;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.inspect.ReadOnlyDisk;

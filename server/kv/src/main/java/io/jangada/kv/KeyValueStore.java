@@ -80,7 +80,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
                 new WatchGrace(() -> watches().skipToNextEvents(), nanoClock));
         this.responses = new DeferredResponses(generations);
         this.leases = new LeaseTimes(nanoClock);
-        this.watches = Watches.ofStore(generations::tryAcquire, threads.watches());
+        this.watches = new Watches(generations::tryAcquire, threads.watches());
         this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads);
     }
 

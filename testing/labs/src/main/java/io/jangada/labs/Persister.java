@@ -1,7 +1,7 @@
 package io.jangada.labs;
 
 import io.jangada.api.ClusterId;
-import io.jangada.api.spi.EntryCodec;
+import io.jangada.api.internal.EntryCodec;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.NodeId;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.NodeStatus;
-import io.jangada.api.spi.EntryCodec;
+import io.jangada.api.internal.EntryCodec;
 import io.jangada.core.model.Entry;
 import io.jangada.labs.trace.LabTrace;
 import io.jangada.testkit.sim.SimRandom;

@@ -11,7 +11,7 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.jangada.bench.group;
 
+import io.jangada.storage.device.ForwardingDisk;
+import io.jangada.storage.device.ForwardingFile;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
-import io.jangada.storage.disk.ForwardingDisk;
-import io.jangada.storage.disk.ForwardingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;

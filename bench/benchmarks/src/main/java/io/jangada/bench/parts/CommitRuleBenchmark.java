@@ -1,6 +1,6 @@
 package io.jangada.bench.parts;
 
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;

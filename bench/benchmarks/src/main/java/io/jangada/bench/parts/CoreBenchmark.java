@@ -1,17 +1,17 @@
 package io.jangada.bench.parts;
 
-import io.jangada.core.Raft;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Proposal;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.Proposal;
+import io.jangada.core.protocol.Raft;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.openjdk.jmh.annotations.Benchmark;

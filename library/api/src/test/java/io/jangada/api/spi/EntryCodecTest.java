@@ -3,6 +3,8 @@ package io.jangada.api.spi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.internal.EntryCodec;
+import io.jangada.api.internal.EntryFormatException;
 import io.jangada.core.model.Entry;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;

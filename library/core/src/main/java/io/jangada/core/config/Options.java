@@ -15,7 +15,6 @@ package io.jangada.core.config;
  * @param earlyStart whether a starting node may stand for election before a full election timeout has passed. Do not
  *     use it if connections are made only after the start: commands that are forwarded to such an early leader may get
  *     lost, so that their outcome is unknown
- * @param durableFirst deprecated, without effect: a leader sends entries while its own disk writes them
  */
 public record Options(
         boolean forwardProposals,
@@ -23,9 +22,8 @@ public record Options(
         int clockDriftPercent,
         int promotionRounds,
         long incarnation,
-        boolean earlyStart,
-        boolean durableFirst) {
-    public static final Options DEFAULT = new Options(true, false, 10, 10, 0, false, false);
+        boolean earlyStart) {
+    public static final Options DEFAULT = new Options(true, false, 10, 10, 0, false);
 
     public Options {
         if (clockDriftPercent < 0 || clockDriftPercent > 50) {
@@ -39,41 +37,27 @@ public record Options(
 
     public Options withForwarding(boolean forward) {
         return new Options(
-                forward, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart, durableFirst);
+                forward, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart);
     }
 
     public Options withLeaseReads(boolean allowed) {
         return new Options(
-                forwardProposals, allowed, clockDriftPercent, promotionRounds, incarnation, earlyStart, durableFirst);
+                forwardProposals, allowed, clockDriftPercent, promotionRounds, incarnation, earlyStart);
     }
 
     /** Returns a copy with another {@link #clockDriftPercent}, from 0 to 50. */
     public Options withClockDriftPercent(int percent) {
         return new Options(
-                forwardProposals, leaseReads, percent, promotionRounds, incarnation, earlyStart, durableFirst);
+                forwardProposals, leaseReads, percent, promotionRounds, incarnation, earlyStart);
     }
 
     public Options withIncarnation(long number) {
         return new Options(
-                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, number, earlyStart, durableFirst);
+                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, number, earlyStart);
     }
 
     public Options withEarlyStart(boolean early) {
         return new Options(
-                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, early, durableFirst);
-    }
-
-    /** @deprecated The option has no effect. */
-    @Deprecated
-    @Override
-    public boolean durableFirst() {
-        return durableFirst;
-    }
-
-    /** @deprecated The option has no effect. */
-    @Deprecated
-    public Options withDurableFirst(boolean first) {
-        return new Options(
-                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart, first);
+                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, early);
     }
 }

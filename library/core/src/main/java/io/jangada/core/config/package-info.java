@@ -1,5 +1,5 @@
 /**
- * The configuration of a core and the durable state with which it starts.
+ * The configuration of a core.
  *
  * <p><b>Low-level API.</b> Most programs need only {@link Timing}, {@link Limits}, {@link SnapshotLimits} and
  * {@link Options}.

@@ -1,7 +1,7 @@
 package io.jangada.core.log;
 
+import io.jangada.core.internal.Invariants;
 import io.jangada.core.model.Entry;
-import io.jangada.core.model.Invariants;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

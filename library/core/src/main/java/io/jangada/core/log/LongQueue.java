@@ -1,6 +1,6 @@
 package io.jangada.core.log;
 
-import io.jangada.core.model.Invariants;
+import io.jangada.core.internal.Invariants;
 
 /** A first-in, first-out queue of numbers. Unlike a queue of objects, it causes no work for the garbage collector. */
 public final class LongQueue {

@@ -1,8 +1,8 @@
 package io.jangada.core.log;
 
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Recovered;
+import io.jangada.core.internal.Invariants;
 import io.jangada.core.model.Entry;
-import io.jangada.core.model.Invariants;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.LogState;

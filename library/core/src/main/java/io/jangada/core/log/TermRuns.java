@@ -1,6 +1,6 @@
 package io.jangada.core.log;
 
-import io.jangada.core.model.Invariants;
+import io.jangada.core.internal.Invariants;
 import io.jangada.core.model.TermStart;
 import java.util.Arrays;
 import java.util.List;

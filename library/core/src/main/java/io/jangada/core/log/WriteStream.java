@@ -1,12 +1,12 @@
 package io.jangada.core.log;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.internal.Invariants;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
-import io.jangada.core.model.Invariants;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.Promised;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.core.step.WriteBatch.SalvageFate;
 import java.util.ArrayList;

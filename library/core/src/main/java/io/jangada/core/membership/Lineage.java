@@ -1,10 +1,10 @@
 package io.jangada.core.membership;
 
+import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.message.HistoryNotice.Stage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.core.quorum.Quorum;
 import java.util.function.LongFunction;
 

@@ -1,6 +1,6 @@
 package io.jangada.core.membership;
 
-import io.jangada.core.model.Invariants;
+import io.jangada.core.internal.Invariants;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;

@@ -1,7 +1,7 @@
 package io.jangada.core.message;
 
+import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.ReplicaIncarnation;
 
 /**
  * A message with the replicas of its sender and its receiver. A message without this envelope is from the first replica

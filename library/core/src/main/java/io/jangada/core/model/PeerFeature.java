@@ -1,5 +1,7 @@
 package io.jangada.core.model;
 
+import io.jangada.core.internal.ReplicaIncarnation;
+
 /**
  * An ability that a custom transport reports to a member of release 0.7.0. Pass all {@link #values()}. This release has
  * all of them, and requires them of its peers.

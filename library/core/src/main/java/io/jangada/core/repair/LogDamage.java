@@ -1,7 +1,7 @@
 package io.jangada.core.repair;
 
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.WriteStream;
 import io.jangada.core.membership.MembershipLog;

@@ -1,6 +1,7 @@
 package io.jangada.core.repair;
 
 import io.jangada.core.config.RaftConfig;
+import io.jangada.core.event.Effects;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
@@ -9,7 +10,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.Salvage;
-import io.jangada.core.step.Effects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.jangada.core.repair;
 
 import io.jangada.core.config.RaftConfig;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

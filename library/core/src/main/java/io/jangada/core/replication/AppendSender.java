@@ -1,13 +1,13 @@
 package io.jangada.core.replication;
 
 import io.jangada.core.config.RaftConfig;
+import io.jangada.core.event.Effects;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.PeerProgress.State;
 import io.jangada.core.snapshot.SnapshotSource;
-import io.jangada.core.step.Effects;
 import java.util.List;
 
 /** Sends each follower what it needs next: entries, a snapshot, or the new commit index. */

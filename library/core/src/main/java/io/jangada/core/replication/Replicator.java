@@ -2,6 +2,8 @@ package io.jangada.core.replication;
 
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Timing;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatResponse;
@@ -14,8 +16,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.PeerProgress.State;
 import io.jangada.core.snapshot.SnapshotSource;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

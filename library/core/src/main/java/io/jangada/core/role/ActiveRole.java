@@ -1,6 +1,9 @@
 package io.jangada.core.role;
 
 import io.jangada.core.election.VoteRules;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.EventHandler;
+import io.jangada.core.event.Refusal;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ChangeResponse;
 import io.jangada.core.message.CommitNotice;
@@ -18,9 +21,6 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.snapshot.LogCompaction;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.EventHandler;
-import io.jangada.core.step.Refusal;
 import java.util.function.Predicate;
 
 /**
@@ -52,7 +52,7 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
      */
     abstract boolean leaderIsLive();
 
-    /** See {@link io.jangada.core.Raft#contact}. */
+    /** See {@link io.jangada.core.protocol.Raft#contact}. */
     void contact(NodeId peer, long atNanos) {}
 
     /** Returns whether this role has no periodic work before {@link #overdueAtNanos}. */

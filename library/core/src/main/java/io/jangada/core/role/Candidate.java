@@ -1,11 +1,11 @@
 package io.jangada.core.role;
 
 import io.jangada.core.election.VoteRules;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Event;
 
 /**
  * Runs an election in a new term (§5.2). The node requests votes, and counts its own one, only after that one is

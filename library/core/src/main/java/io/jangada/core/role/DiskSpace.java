@@ -1,10 +1,10 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Event;
 import io.jangada.core.log.AppendCheck;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.SpaceLevel;
-import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.function.Predicate;
 

@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Effects;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.RepairRequest;
@@ -7,7 +8,6 @@ import io.jangada.core.message.RepairResponse;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
 import java.util.List;
 
 /**

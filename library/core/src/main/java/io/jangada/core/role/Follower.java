@@ -1,5 +1,8 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Proposal;
+import io.jangada.core.event.Refusal;
 import io.jangada.core.log.AppendCheck;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
@@ -23,9 +26,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.snapshot.SnapshotReceiver;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.Proposal;
-import io.jangada.core.step.Refusal;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

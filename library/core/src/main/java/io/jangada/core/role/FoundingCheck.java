@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Event;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.FoundingReport.Finding;
@@ -9,7 +10,6 @@ import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -221,7 +221,7 @@ final class FoundingCheck {
         }
     }
 
-    /** See {@link io.jangada.core.Raft#setAbsent}. */
+    /** See {@link io.jangada.core.protocol.Raft#setAbsent}. */
     void setAbsent(Set<NodeId> nodes) {
         absent = nodes;
     }

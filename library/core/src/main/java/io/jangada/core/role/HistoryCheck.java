@@ -1,5 +1,7 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.Message;
@@ -8,8 +10,6 @@ import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Event;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ForwardRequest;
@@ -18,7 +19,6 @@ import io.jangada.core.read.HeartbeatRounds;
 import io.jangada.core.replication.CommitRule;
 import io.jangada.core.replication.Replicator;
 import io.jangada.core.snapshot.LogCompaction;
-import io.jangada.core.step.Event;
 import io.jangada.core.step.TransferOutcome;
 import java.util.List;
 import java.util.function.Predicate;

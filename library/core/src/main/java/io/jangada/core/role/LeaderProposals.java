@@ -1,5 +1,8 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Proposal;
+import io.jangada.core.event.Refusal;
 import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
@@ -10,9 +13,6 @@ import io.jangada.core.read.HeartbeatRounds;
 import io.jangada.core.replication.ForwardWindow;
 import io.jangada.core.replication.Origins;
 import io.jangada.core.replication.Replicator;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.Proposal;
-import io.jangada.core.step.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** Appends the commands of clients to the log of a leader, within its limits. */

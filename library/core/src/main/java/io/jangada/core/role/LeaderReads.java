@@ -1,12 +1,12 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Refusal;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
 import io.jangada.core.read.ReadQueue;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.Refusal;
 
 /** The linearizable reads that wait at a leader: those of its own clients and those that other nodes have requested. */
 final class LeaderReads {

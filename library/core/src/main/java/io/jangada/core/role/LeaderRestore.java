@@ -1,9 +1,9 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Event;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.replication.Replicator;
-import io.jangada.core.step.Event;
 
 /**
  * Reserves the log of a leader for the entries of a restore, which must be consecutive. The reservation ends with the

@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Event;
 import io.jangada.core.membership.CatchUp;
 import io.jangada.core.membership.ChangePlan;
 import io.jangada.core.message.ChangeRequest;
@@ -16,7 +17,6 @@ import io.jangada.core.quorum.Quorum;
 import io.jangada.core.read.HeartbeatRounds;
 import io.jangada.core.replication.Origins;
 import io.jangada.core.replication.Replicator;
-import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

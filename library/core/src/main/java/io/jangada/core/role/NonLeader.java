@@ -1,6 +1,9 @@
 package io.jangada.core.role;
 
 import io.jangada.core.election.VoteRules;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Proposal;
+import io.jangada.core.event.Refusal;
 import io.jangada.core.membership.Succession;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
@@ -13,9 +16,6 @@ import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.Proposal;
-import io.jangada.core.step.Refusal;
 import io.jangada.core.step.TransferOutcome;
 
 /** A role that does not lead: it rejects requests to the leader and ignores late responses to one. */

@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import io.jangada.core.event.Event;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.membership.Lineage;
@@ -17,7 +18,6 @@ import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.jangada.core.role;
 
-import java.util.HashSet;
-import java.util.Set;
+import io.jangada.core.event.Event;
+import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.ReplicaIncarnation;
-import io.jangada.core.step.Event;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;

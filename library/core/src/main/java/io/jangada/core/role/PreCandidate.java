@@ -1,12 +1,12 @@
 package io.jangada.core.role;
 
 import io.jangada.core.election.VoteRules;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Event;
 
 /**
  * Asks the other voters whether it could win an election, before it starts one in a new term (thesis §9.6). In the

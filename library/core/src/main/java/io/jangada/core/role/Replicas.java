@@ -1,8 +1,8 @@
 package io.jangada.core.role;
 
-import static io.jangada.core.model.ReplicaIncarnation.FIRST;
-import static io.jangada.core.model.ReplicaIncarnation.generationOf;
-import static io.jangada.core.model.ReplicaIncarnation.hasReturned;
+import static io.jangada.core.internal.ReplicaIncarnation.FIRST;
+import static io.jangada.core.internal.ReplicaIncarnation.generationOf;
+import static io.jangada.core.internal.ReplicaIncarnation.hasReturned;
 
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;

@@ -1,7 +1,9 @@
 package io.jangada.core.role;
 
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.membership.MembershipLog;
 import io.jangada.core.message.AppendRequest;
@@ -16,8 +18,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -255,9 +255,5 @@ public final class Roles {
 
     public boolean hasAmpleSpace() {
         return context.disk.space().isAmple();
-    }
-
-    public boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
-        return transitions.role() instanceof Leader leader && leader.needsNoTicks(inContact, nowNanos);
     }
 }

@@ -1,9 +1,9 @@
 package io.jangada.core.snapshot;
 
 import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.internal.Invariants;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.WriteStream;
-import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
 
 /**

@@ -1,5 +1,7 @@
 package io.jangada.core.snapshot;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.WriteStream;
 import io.jangada.core.message.SnapshotOutcome;
@@ -7,8 +9,6 @@ import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.function.Consumer;
 
 /**

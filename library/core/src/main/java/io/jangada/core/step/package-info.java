@@ -1,5 +1,5 @@
 /**
- * The input (events) and the output (effects) of the core.
+ * The results of the core that stores and users see.
  *
  * <p><b>Low-level API.</b> Most programs need only {@link TransferOutcome}.
  */

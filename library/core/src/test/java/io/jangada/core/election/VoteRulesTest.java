@@ -3,7 +3,7 @@ package io.jangada.core.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.RaftLogs;
 import io.jangada.core.log.WriteStream;

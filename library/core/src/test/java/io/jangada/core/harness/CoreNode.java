@@ -1,9 +1,10 @@
 package io.jangada.core.harness;
 
-import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
@@ -11,8 +12,7 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
+import io.jangada.core.protocol.Raft;
 import io.jangada.core.step.WriteBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.jangada.core.harness;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import io.jangada.core.step.WriteBatch;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.jangada.core.harness;
 
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.Map;

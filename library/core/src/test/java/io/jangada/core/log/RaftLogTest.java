@@ -3,7 +3,7 @@ package io.jangada.core.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogState;

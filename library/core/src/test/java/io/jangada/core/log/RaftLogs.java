@@ -1,6 +1,6 @@
 package io.jangada.core.log;
 
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.TermStart;

@@ -4,14 +4,14 @@ import static io.jangada.core.log.RaftLogBaseTest.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.TermStart;
-import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.seeds.Seeds;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.jangada.core.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.core.event.Effects;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.seeds.Seeds;
 import java.util.ArrayList;

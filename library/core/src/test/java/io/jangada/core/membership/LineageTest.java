@@ -2,12 +2,12 @@ package io.jangada.core.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.message.HistoryNotice.Stage;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.ReplicaIncarnation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,6 +6,7 @@ import io.jangada.core.config.Limits;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Timing;
+import io.jangada.core.event.Effects;
 import io.jangada.core.log.RaftLogs;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.HeartbeatResponse;
@@ -13,7 +14,6 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

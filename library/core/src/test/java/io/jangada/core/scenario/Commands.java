@@ -1,6 +1,8 @@
 package io.jangada.core.scenario;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Proposal;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.harness.GroupListener;
@@ -9,8 +11,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.Proposal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.jangada.core.scenario;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Effects;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.harness.GroupListener;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;

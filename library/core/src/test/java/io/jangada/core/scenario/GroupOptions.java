@@ -114,8 +114,6 @@ final class GroupOptions {
                 (int) value("drift", 10),
                 (int) value("rounds", 10),
                 value("folders", 0) == 0 ? 0 : self.value() * 100 + wiped,
-                true,
-                // Deprecated and without effect, which every scenario proves as well.
                 true);
         Membership membership = joins ? Membership.NONE : membership();
         Timing timing = isExplored() ? CoreGroup.EXPLORED_TIMING : CoreGroup.TIMING;

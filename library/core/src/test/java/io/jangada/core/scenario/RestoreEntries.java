@@ -1,10 +1,10 @@
 package io.jangada.core.scenario;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Event;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
-import io.jangada.core.step.Event;
 
 /** The steps of a restore and their entries. A payload is only the first byte of a real one, which is its kind. */
 public final class RestoreEntries {

@@ -1,6 +1,7 @@
 package io.jangada.core.scenario;
 
 import io.jangada.core.config.RaftConfig;
+import io.jangada.core.event.Event;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.harness.GroupListener;
@@ -12,7 +13,6 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Event;
 import io.jangada.core.step.WriteBatch;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -127,11 +127,6 @@ public final class Applier<R> extends SignalledWorker {
         return requests.readCount();
     }
 
-    /** Returns whether this is the newest snapshot in the store. Thread-safe. */
-    public boolean hasNewest(SnapshotMeta snapshot) {
-        return ports.snapshots().newest().filter(snapshot::equals).isPresent();
-    }
-
     /** Returns whether this node has no state. Thread-safe. */
     public boolean isWitness() {
         return machine.isWitness();

@@ -1,10 +1,10 @@
 package io.jangada.node.apply;
 
+import io.jangada.core.event.Event;
+import io.jangada.core.internal.Invariants;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
-import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Event;
 import io.jangada.node.compare.LocalDigests;
 import io.jangada.node.disk.AppliedBatches;
 import io.jangada.node.disk.SnapshotWorker;

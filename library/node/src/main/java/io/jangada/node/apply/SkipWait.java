@@ -1,6 +1,6 @@
 package io.jangada.node.apply;
 
-import io.jangada.core.step.Event;
+import io.jangada.core.event.Event;
 import io.jangada.node.request.Inbox;
 import org.jspecify.annotations.Nullable;
 

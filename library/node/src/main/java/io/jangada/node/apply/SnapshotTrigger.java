@@ -9,7 +9,7 @@ import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.membership.MembershipLog;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;

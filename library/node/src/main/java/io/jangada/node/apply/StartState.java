@@ -9,7 +9,7 @@ import io.jangada.api.Witness;
 import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.MembershipAt;

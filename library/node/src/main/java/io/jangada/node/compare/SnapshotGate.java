@@ -1,9 +1,9 @@
 package io.jangada.node.compare;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Effects;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
-import io.jangada.core.step.Effects;
 import io.jangada.node.duty.Turn;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.jangada.node.duty;
 
-import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
+import io.jangada.core.protocol.Raft;
 import io.jangada.core.replication.Notices;
-import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -2,12 +2,12 @@ package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.TransferNotice;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
-import io.jangada.core.step.Event;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.leadership.AutomaticTransfers;
 import io.jangada.node.request.Inbox;

@@ -3,13 +3,13 @@ package io.jangada.node.leadership;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.spi.Clock;
-import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
-import io.jangada.core.step.Event;
+import io.jangada.core.protocol.Raft;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.request.GroupOperation;

@@ -1,9 +1,9 @@
 package io.jangada.node.leadership;
 
-import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.model.SpaceLevel;
+import io.jangada.core.protocol.Raft;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.life.Standing;

@@ -4,8 +4,8 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.node.bootstrap.InstanceLife;
 import io.jangada.node.bootstrap.InstanceState;
 import io.jangada.node.compare.ComparisonBudget;

@@ -1,10 +1,10 @@
 package io.jangada.node.life;
 
-import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.membership.Lineage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
+import io.jangada.core.protocol.Raft;
 import io.jangada.node.bootstrap.InstanceReport;
 import io.jangada.node.bootstrap.InstanceSettings;
 import io.jangada.node.bootstrap.InstanceSetup;

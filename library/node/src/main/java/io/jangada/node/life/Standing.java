@@ -4,7 +4,6 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
-import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
@@ -12,6 +11,7 @@ import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.protocol.Raft;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.bootstrap.InstanceLife;
 import io.jangada.node.bootstrap.InstanceSetup;

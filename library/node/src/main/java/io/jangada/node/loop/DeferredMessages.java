@@ -1,7 +1,7 @@
 package io.jangada.node.loop;
 
+import io.jangada.core.internal.Invariants;
 import io.jangada.core.message.Message;
-import io.jangada.core.model.Invariants;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 

@@ -2,11 +2,11 @@ package io.jangada.node.loop;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
-import io.jangada.core.Raft;
+import io.jangada.core.event.Effects;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Effects;
+import io.jangada.core.protocol.Raft;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;

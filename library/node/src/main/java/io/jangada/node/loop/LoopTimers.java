@@ -1,8 +1,8 @@
 package io.jangada.node.loop;
 
-import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
+import io.jangada.core.protocol.Raft;
 import io.jangada.node.apply.CallWatchdog;
 import java.util.OptionalLong;
 

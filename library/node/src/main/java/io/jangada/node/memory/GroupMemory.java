@@ -1,6 +1,5 @@
 package io.jangada.node.memory;
 
-import io.jangada.core.Raft;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
@@ -8,6 +7,7 @@ import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
+import io.jangada.core.protocol.Raft;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,10 +1,10 @@
 package io.jangada.node.observe;
 
 import io.jangada.api.NodeEvent;
-import io.jangada.core.Raft;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
+import io.jangada.core.protocol.Raft;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.jangada.node.repair;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Event;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.SkipWait;
 import io.jangada.node.compare.StatePeers;

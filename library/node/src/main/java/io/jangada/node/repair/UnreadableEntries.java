@@ -3,10 +3,10 @@ package io.jangada.node.repair;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.LogReads;

@@ -1,10 +1,10 @@
 package io.jangada.node.request;
 
+import io.jangada.core.event.Event;
 import io.jangada.core.model.ChangeRefusal;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Event;
 import org.jspecify.annotations.Nullable;
 
 /** A request that concerns the group and not its state: a membership change, a leadership transfer, or a step-down. */

@@ -1,10 +1,10 @@
 package io.jangada.node.request;
 
 import io.jangada.api.StorageSpace;
-import io.jangada.core.Raft;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Event;
+import io.jangada.core.protocol.Raft;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.memory.GroupMemory;

@@ -2,9 +2,9 @@ package io.jangada.node.request;
 
 import io.jangada.api.error.RaftException;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Refusal;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Refusal;
 import io.jangada.node.NodeConfig;
 import java.util.ArrayList;
 import java.util.List;

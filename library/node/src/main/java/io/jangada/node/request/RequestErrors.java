@@ -11,9 +11,9 @@ import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.internal.GroupScope;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Effects;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Effects;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

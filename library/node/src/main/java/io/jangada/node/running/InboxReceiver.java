@@ -2,12 +2,12 @@ package io.jangada.node.running;
 
 import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.MessageReceiver;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.step.Event;
 import io.jangada.node.leadership.LeaderExit;
 import io.jangada.node.life.PeerSurvey;
 import io.jangada.node.life.Standing;

@@ -2,7 +2,7 @@ package io.jangada.node.time;
 
 import io.jangada.api.Timers;
 import io.jangada.api.spi.Clock;
-import io.jangada.core.step.Event;
+import io.jangada.core.event.Event;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;

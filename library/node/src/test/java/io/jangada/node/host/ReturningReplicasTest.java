@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ForwardResponse;
@@ -17,7 +18,6 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.core.model.RoleName;
 import io.jangada.node.Group;
 import io.jangada.node.SharedTransport;

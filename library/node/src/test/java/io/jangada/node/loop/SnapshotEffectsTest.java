@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.node.Group;
 import io.jangada.node.Outcome;

@@ -1,6 +1,6 @@
 package io.jangada.storage.format;
 
-import io.jangada.api.spi.EntryCodec;
+import io.jangada.api.internal.EntryCodec;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;

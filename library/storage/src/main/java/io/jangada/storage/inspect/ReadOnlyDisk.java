@@ -1,8 +1,8 @@
 package io.jangada.storage.inspect;
 
+import io.jangada.storage.device.ForwardingDisk;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
-import io.jangada.storage.disk.ForwardingDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

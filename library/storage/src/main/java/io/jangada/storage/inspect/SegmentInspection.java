@@ -1,7 +1,7 @@
 package io.jangada.storage.inspect;
 
-import io.jangada.api.spi.EntryCodec;
-import io.jangada.api.spi.EntryFormatException;
+import io.jangada.api.internal.EntryCodec;
+import io.jangada.api.internal.EntryFormatException;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.Promised;

@@ -1,7 +1,7 @@
 package io.jangada.storage.log;
 
-import io.jangada.api.spi.EntryCodec;
-import io.jangada.api.spi.EntryFormatException;
+import io.jangada.api.internal.EntryCodec;
+import io.jangada.api.internal.EntryFormatException;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.storage.CorruptLogException;

@@ -1,7 +1,7 @@
 package io.jangada.transport.wire;
 
-import io.jangada.api.spi.EntryCodec;
-import io.jangada.api.spi.EntryFormatException;
+import io.jangada.api.internal.EntryCodec;
+import io.jangada.api.internal.EntryFormatException;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;

@@ -1,6 +1,6 @@
 package io.jangada.transport.wire;
 
-import io.jangada.api.spi.EntryCodec;
+import io.jangada.api.internal.EntryCodec;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;

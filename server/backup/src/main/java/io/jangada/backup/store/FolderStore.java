@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.PrivateFiles;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;

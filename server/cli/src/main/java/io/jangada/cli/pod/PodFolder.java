@@ -17,7 +17,7 @@ import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.server.data.IdentityFile;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

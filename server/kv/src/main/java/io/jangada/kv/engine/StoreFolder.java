@@ -4,7 +4,7 @@ import io.jangada.api.StateFile;
 import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

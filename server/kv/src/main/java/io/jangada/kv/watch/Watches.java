@@ -69,14 +69,15 @@ public final class Watches {
 
     private volatile @Nullable Throwable failure;
 
-    private Watches(Executor executor, Supplier<@Nullable View> states) {
+    /**
+     * Creates the watches of a store.
+     *
+     * @param states provides a view of the store, which is closed after use; null if the store is closed
+     * @param executor calls the listeners
+     */
+    public Watches(Supplier<@Nullable View> states, Executor executor) {
         this.states = states;
         this.executor = executor;
-    }
-
-    /** Creates the watches of a {@link io.jangada.kv.KeyValueStore}, which provides its views. Only for that class. */
-    public static Watches ofStore(Supplier<? extends @Nullable AutoCloseable> views, Executor executor) {
-        return new Watches(executor, () -> (View) views.get());
     }
 
     /**

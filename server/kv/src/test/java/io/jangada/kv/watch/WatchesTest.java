@@ -118,7 +118,7 @@ class WatchesTest {
             Optional.ofNullable(afterState.poll()).ifPresent(Runnable::run);
             return requireNonNull(views.acquire());
         };
-        Watches own = Watches.ofStore(states, Runnable::run);
+        Watches own = new Watches(states, Runnable::run);
         Runnable change = () -> {
             apply(put("a", 1));
             own.changed();

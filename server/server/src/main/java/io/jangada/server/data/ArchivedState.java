@@ -17,7 +17,7 @@ import io.jangada.kv.BackupState;
 import io.jangada.kv.StateSummary;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

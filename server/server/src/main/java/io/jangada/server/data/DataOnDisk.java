@@ -9,7 +9,7 @@ import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.DataVolume;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
-import io.jangada.storage.disk.SegmentFolder;
+import io.jangada.storage.device.SegmentFolder;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.nio.file.Files;

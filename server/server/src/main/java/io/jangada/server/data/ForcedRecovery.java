@@ -10,7 +10,7 @@ import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.config.StartException;
 import io.jangada.storage.ForcedMembership;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

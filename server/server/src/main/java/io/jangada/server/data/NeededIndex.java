@@ -3,7 +3,7 @@ package io.jangada.server.data;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.api.internal.UninterruptibleChannel;
 import io.jangada.server.cluster.Rebuild;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.jangada.server.data;
 
 import io.jangada.api.internal.PrivateFiles;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,9 @@
 package io.jangada.testkit.cluster;
 
+import io.jangada.storage.device.ForwardingDisk;
+import io.jangada.storage.device.ForwardingFile;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
-import io.jangada.storage.disk.ForwardingDisk;
-import io.jangada.storage.disk.ForwardingFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;

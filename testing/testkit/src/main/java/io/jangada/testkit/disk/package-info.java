@@ -1,8 +1,6 @@
 /**
  * A simulated disk in memory. After a power failure, unsynced bytes and file names are lost, torn or kept, as the test
  * specifies.
- *
- * <p><b>Low-level API.</b> Most programs need nothing in this package.
  */
 @NullMarked
 package io.jangada.testkit.disk;

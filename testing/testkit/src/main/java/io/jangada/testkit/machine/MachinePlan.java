@@ -54,7 +54,6 @@ final class MachinePlan {
                 (int) chance.between(5, 60),
                 0,
                 new SnapshotLimits(usual.snapshots().trailingEntries(), 64 << 10, 100 << 20),
-                usual.clockDriftPercent(),
-                usual.durableFirst());
+                usual.clockDriftPercent());
     }
 }

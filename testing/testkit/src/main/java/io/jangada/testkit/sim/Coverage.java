@@ -133,14 +133,12 @@ public final class Coverage {
 
     /**
      * Returns the options of a configuration that have had fewer than two values, such as {@code Options.earlyStart}.
-     * Deprecated options are exempt.
      */
     public List<String> missingOptions(Class<?> config) {
         List<String> missing = new ArrayList<>();
         for (RecordComponent option : config.getRecordComponents()) {
             String name = config.getSimpleName() + "." + option.getName();
-            if (values.getOrDefault(name, Set.of()).size() < 2
-                    && !option.getAccessor().isAnnotationPresent(Deprecated.class)) {
+            if (values.getOrDefault(name, Set.of()).size() < 2) {
                 missing.add(name);
             }
             if (isNested(option)) {

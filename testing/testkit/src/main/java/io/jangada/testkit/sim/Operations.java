@@ -14,7 +14,6 @@ import java.util.Set;
  * @param snapshotEntries the number of entries between two snapshots; 0 for no snapshots
  * @param ballastBytes the padding of each snapshot
  * @param clockDriftPercent the configured maximum difference between clocks
- * @param durableFirst whether leaders send entries only after they are durable on their own disks
  */
 public record Operations(
         Set<Activity> activities,
@@ -23,12 +22,11 @@ public record Operations(
         int snapshotEntries,
         int ballastBytes,
         SnapshotLimits snapshots,
-        int clockDriftPercent,
-        boolean durableFirst) {
+        int clockDriftPercent) {
 
     /** No operations. */
     public static final Operations NONE =
-            new Operations(Set.of(), 0, Long.MAX_VALUE, 0, 0, SnapshotLimits.DEFAULT, 10, false);
+            new Operations(Set.of(), 0, Long.MAX_VALUE, 0, 0, SnapshotLimits.DEFAULT, 10);
 
     public Operations {
         activities = Set.copyOf(activities);
@@ -49,8 +47,7 @@ public record Operations(
                 snapshotEntries,
                 ballastBytes,
                 snapshots,
-                clockDriftPercent,
-                durableFirst);
+                clockDriftPercent);
     }
 
     /** Returns the probability of an activity. Those that take the place of the usual case are rarer. */
@@ -101,7 +98,6 @@ public record Operations(
                 ballastBytes,
                 new SnapshotLimits(
                         chance.pick(List.of(0L, 0L, 3L, 10L, 50L)), (int) chance.between(64, 512), bytesPerSecond),
-                covering + (int) chance.between(0, 10),
-                chance.chance(0.3));
+                covering + (int) chance.between(0, 10));
     }
 }

@@ -6,7 +6,7 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.device.RealDisk;
 import io.jangada.transport.TcpTransport;
 import java.util.List;
 import java.util.Random;

@@ -1,9 +1,9 @@
 package io.jangada.testkit.disk;
 
+import io.jangada.storage.device.ForwardingDisk;
+import io.jangada.storage.device.ForwardingFile;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
-import io.jangada.storage.disk.ForwardingDisk;
-import io.jangada.storage.disk.ForwardingFile;
 import java.io.IOException;
 
 /** Forwards all calls to a disk. Subclasses override methods to inject bugs between a log and its disk. */

@@ -12,7 +12,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SharedLog;
-import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.device.MemoryDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SharedLog;
 import io.jangada.storage.SharedLogView;
-import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.device.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

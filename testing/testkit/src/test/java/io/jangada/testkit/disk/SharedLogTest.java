@@ -27,7 +27,7 @@ import io.jangada.storage.SharedLog;
 import io.jangada.storage.SharedLogView;
 import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
-import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.device.MemoryDisk;
 import io.jangada.testkit.conformance.ConformanceSuite;
 import io.jangada.testkit.conformance.StoreFixture;
 import java.io.IOException;

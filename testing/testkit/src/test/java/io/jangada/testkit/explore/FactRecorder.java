@@ -1,6 +1,9 @@
 package io.jangada.testkit.explore;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Proposal;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.harness.GroupListener;
 import io.jangada.core.harness.LogImage;
@@ -11,9 +14,6 @@ import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
-import io.jangada.core.step.Proposal;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.testkit.explore.Checkers.Fact;
 import java.util.ArrayList;

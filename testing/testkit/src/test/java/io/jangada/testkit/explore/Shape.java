@@ -1,9 +1,9 @@
 package io.jangada.testkit.explore;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Effects;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.log.LongQueue;
-import io.jangada.core.step.Effects;
 import io.jangada.testkit.check.Slot;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Constructor;

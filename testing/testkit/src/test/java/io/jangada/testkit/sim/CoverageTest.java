@@ -73,13 +73,13 @@ class CoverageTest {
     }
 
     @Test
-    void anOptionIsMissingUntilItHasHadTwoValuesUnlessItIsDeprecated() {
+    void anOptionIsMissingUntilItHasHadTwoValues() {
         Coverage coverage = new Coverage();
         coverage.configured(RaftConfig.of(NodeId.of(1), Membership.NONE));
         coverage.configured(RaftConfig.of(NodeId.of(2), Membership.NONE));
         coverage.configured(Options.DEFAULT.withLeaseReads(true));
         assertThat(coverage.missingOptions(RaftConfig.class))
                 .contains("RaftConfig.freesSpace", "Options.earlyStart", "Limits.maxTailBytes")
-                .doesNotContain("RaftConfig.self", "Options.leaseReads", "Options.durableFirst");
+                .doesNotContain("RaftConfig.self", "Options.leaseReads");
     }
 }

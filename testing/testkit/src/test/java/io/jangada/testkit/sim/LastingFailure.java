@@ -134,8 +134,7 @@ enum LastingFailure {
                 slow ? 3 * chunkBytes : 0,
                 new SnapshotLimits(
                         this == UNREADABLE_ENTRY && chance.chance(0.5) ? 100_000 : 0, chunkBytes, bytesPerSecond),
-                10,
-                false);
+                10);
     }
 
     /** Returns the size of a command. */

@@ -29,8 +29,7 @@ final class LostSnapshotPlans {
                 (int) chance.between(2, 4),
                 0,
                 new SnapshotLimits(onHosts ? chance.between(3, 8) : chance.between(10, 25), 512, 1_000_000),
-                10,
-                false);
+                10);
         return new FaultPlan(
                 4,
                 timing,

@@ -14,7 +14,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.GeneralCodingRules;
-import io.jangada.core.step.Event;
+import io.jangada.core.event.Event;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +38,7 @@ final class HouseRules {
 
     /** The packages of the core from top to bottom. A package may use packages of its own line and of later lines. */
     static final List<Set<String>> CORE_ORDER = List.of(
+            Set.of("io.jangada.core.protocol"),
             Set.of("io.jangada.core"),
             Set.of("io.jangada.core.role"),
             Set.of(
@@ -49,9 +50,11 @@ final class HouseRules {
                     "io.jangada.core.read",
                     "io.jangada.core.repair",
                     "io.jangada.core.snapshot"),
-            Set.of("io.jangada.core.step"),
+            Set.of("io.jangada.core.event"),
+            Set.of("io.jangada.core.trace", "io.jangada.core.step"),
             Set.of("io.jangada.core.message"),
             Set.of("io.jangada.core.config", "io.jangada.core.notice"),
+            Set.of("io.jangada.core.internal"),
             Set.of("io.jangada.core.model"));
 
     /**
@@ -66,6 +69,7 @@ final class HouseRules {
             Set.of("io.jangada.storage.index", "io.jangada.storage.segment"),
             Set.of("io.jangada.storage.format"),
             Set.of("io.jangada.storage.file"),
+            Set.of("io.jangada.storage.device"),
             Set.of("io.jangada.storage.disk"));
 
     /** The packages of the node from top to bottom. A package may use packages of its own line and of later lines. */
@@ -273,26 +277,20 @@ final class HouseRules {
         }
     }
 
-    /** Two exported classes may share a name, because programs of users depend on both. */
     private static final class HaveAUniqueName extends ArchCondition<JavaClass> {
         private Map<String, List<JavaClass>> byName = Map.of();
-        private Set<String> exportedPackages = Set.of();
 
         HaveAUniqueName() {
-            super("have a name of their own, unless all classes of that name are exported");
+            super("have a name of their own");
         }
 
         @Override
         public void init(Collection<JavaClass> all) {
             byName = all.stream().collect(Collectors.groupingBy(JavaClass::getSimpleName));
-            exportedPackages = HouseClasses.exportedPackages();
         }
 
         @Override
         public void check(JavaClass item, ConditionEvents events) {
-            if (item.getModifiers().contains(JavaModifier.PUBLIC) && exportedPackages.contains(item.getPackageName())) {
-                return;
-            }
             for (JavaClass other : byName.getOrDefault(item.getSimpleName(), List.of())) {
                 if (!other.equals(item)) {
                     events.add(SimpleConditionEvent.violated(

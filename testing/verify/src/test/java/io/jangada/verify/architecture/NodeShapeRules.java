@@ -22,7 +22,7 @@ final class NodeShapeRules {
      */
     private static final Set<String> SET_AT_THE_START = Set.of("Signal", "CallbackExecutor");
 
-    /** Released static methods and wrappers give these classes no argument that could carry the value. */
+    /** Static methods and wrappers of the API give these classes no argument that could carry the value. */
     private static final Set<String> THREAD_LOCALS = Set.of("GroupScope", "SnapshotCalls", "SessionListener");
 
     static final ArchRule NO_FOREIGN_FIELDS = noClasses()
@@ -40,7 +40,7 @@ final class NodeShapeRules {
 
     static final ArchRule NO_THREAD_LOCALS = noFields()
             .that(DescribedPredicate.<JavaField>describe(
-                    "are in the library and have no released reason",
+                    "are in the library and are not listed",
                     field -> field.getOwner()
                                     .getPackageName()
                                     .matches("io\\.jangada(\\.(api|node|session|storage|transport)\\b.*)?")

@@ -4,7 +4,7 @@ import static io.jangada.verify.fuzz.Samples.FOLDER;
 import static io.jangada.verify.fuzz.Samples.LOG_OPTIONS;
 import static io.jangada.verify.fuzz.Samples.OWNER;
 
-import io.jangada.api.spi.EntryCodec;
+import io.jangada.api.internal.EntryCodec;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
@@ -14,8 +14,8 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.node.NodeParsers;
 import io.jangada.storage.LogInspection;
 import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.device.MemoryDisk;
 import io.jangada.storage.disk.Disk;
-import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.storage.file.Blocks;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.Checksum;

@@ -158,8 +158,7 @@ final class KvSimulation implements SimLoad {
                         operations.snapshotEntries(),
                         operations.ballastBytes(),
                         new SnapshotLimits(operations.snapshots().trailingEntries(), 8 << 10, 100 << 20),
-                        operations.clockDriftPercent(),
-                        operations.durableFirst()),
+                        operations.clockDriftPercent()),
                 usual.decay());
     }
 

@@ -130,13 +130,6 @@ public abstract class ClientStream<A> {
         }
     }
 
-    /** Sends a response whose encoding consists of these parts. Do not modify them after this call. */
-    public final void sendEncoded(byte[]... parts) {
-        if (!ended) {
-            call.sendEncoded(parts);
-        }
-    }
-
     /** Ends the stream regularly. */
     final void complete() {
         if (!ended) {

@@ -38,11 +38,6 @@ public final class OpenStreams {
         return leaderPatience.toNanos();
     }
 
-    /** Returns the number of calls. */
-    int count() {
-        return stops.size();
-    }
-
     /** Ends all current calls. */
     public void endCurrent() {
         stops.forEach(Runnable::run);

@@ -5,7 +5,7 @@ import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
-import io.jangada.core.message.MessageText;
+import io.jangada.core.trace.MessageText;
 import io.jangada.testkit.check.Digest;
 
 /** Computes the fingerprints of messages, which are the same in each run. */

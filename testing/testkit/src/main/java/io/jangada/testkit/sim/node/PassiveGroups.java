@@ -14,7 +14,7 @@ import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SharedLog;
 import io.jangada.storage.SharedLogView;
-import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.device.MemoryDisk;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.sim.HostEvent;

@@ -1,16 +1,16 @@
 package io.jangada.testkit.sim.node;
 
-import io.jangada.core.message.ReplicaMessage;
-import io.jangada.core.replication.Notices;
-import io.jangada.core.notice.Notice;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.Message;
-import io.jangada.core.message.MessageText;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.notice.Notice;
+import io.jangada.core.replication.Notices;
+import io.jangada.core.trace.MessageText;
 import io.jangada.node.SharedTransport;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Deed;

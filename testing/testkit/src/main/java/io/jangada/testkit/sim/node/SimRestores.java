@@ -15,7 +15,7 @@ import io.jangada.storage.PortableSnapshot;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
-import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.device.MemoryDisk;
 import io.jangada.testkit.check.RestorePromises;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.history.HistoryRecorder;

@@ -128,10 +128,6 @@ public final class Counts {
         return elections;
     }
 
-    public long committed() {
-        return committed;
-    }
-
     public long acknowledged() {
         return acknowledged;
     }
@@ -142,10 +138,6 @@ public final class Counts {
 
     public long undecided() {
         return undecided;
-    }
-
-    public double slowestRest() {
-        return slowestRest;
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class Plans {
     static Operations ofFurtherGroup(SimRandom chance) {
         SnapshotLimits limits = new SnapshotLimits(chance.pick(List.of(0L, 3L, 10L)), 256, 1_000_000);
         int entries = chance.chance(0.3) ? 1_000 : (int) chance.between(5, 20);
-        return new Operations(Set.of(), 0, Long.MAX_VALUE, entries, chance.below(400), limits, 10, false);
+        return new Operations(Set.of(), 0, Long.MAX_VALUE, entries, chance.below(400), limits, 10);
     }
 
     public static FaultPlan with(FaultPlan plan, Operations operations) {
@@ -95,7 +95,6 @@ public final class Plans {
                         drawn.snapshotEntries(),
                         drawn.ballastBytes(),
                         drawn.snapshots(),
-                        drawn.clockDriftPercent(),
-                        drawn.durableFirst());
+                        drawn.clockDriftPercent());
     }
 }

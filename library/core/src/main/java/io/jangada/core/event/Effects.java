@@ -1,4 +1,4 @@
-package io.jangada.core.step;
+package io.jangada.core.event;
 
 import io.jangada.core.message.Message;
 import io.jangada.core.message.RepairRequest;
@@ -7,6 +7,8 @@ import io.jangada.core.model.ChangeRefusal;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.step.TransferOutcome;
+import io.jangada.core.step.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
-package io.jangada.storage.disk;
+package io.jangada.storage.device;
 
+import io.jangada.storage.disk.DiskFile;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.jangada.core.step;
+package io.jangada.core.event;
 
 /** Handles each type of {@link Event}. */
 public interface EventHandler {

@@ -1,7 +1,10 @@
-package io.jangada.core;
+package io.jangada.core.protocol;
 
+import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Recovered;
+import io.jangada.core.event.Effects;
+import io.jangada.core.event.Event;
+import io.jangada.core.event.Recovered;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
@@ -14,8 +17,6 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.role.Roles;
-import io.jangada.core.step.Effects;
-import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -256,16 +257,6 @@ public final class Raft {
      */
     public void contact(NodeId peer, long atNanos) {
         roles.contact(peer, atNanos);
-    }
-
-    /**
-     * Returns whether this node leads, and needs its own heartbeats only to detect lost messages. The caller may then
-     * delay {@link Event.Tick} by less than an election timeout.
-     *
-     * @param inContact as for {@link #nextDeadline(Predicate, long)}
-     */
-    public boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
-        return roles.isSteady(inContact, nowNanos);
     }
 
     /**

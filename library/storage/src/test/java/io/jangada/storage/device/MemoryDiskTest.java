@@ -1,8 +1,10 @@
-package io.jangada.storage.disk;
+package io.jangada.storage.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.disk.DiskLockedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

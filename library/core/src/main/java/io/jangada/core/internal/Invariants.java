@@ -1,4 +1,4 @@
-package io.jangada.core.model;
+package io.jangada.core.internal;
 
 /**
  * Checks invariants of the protocol. The checks are always on. A violation is a bug of this library, and stops the node

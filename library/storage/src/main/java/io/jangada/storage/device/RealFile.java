@@ -1,6 +1,8 @@
-package io.jangada.storage.disk;
+package io.jangada.storage.device;
 
 import io.jangada.api.internal.UninterruptibleChannel;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

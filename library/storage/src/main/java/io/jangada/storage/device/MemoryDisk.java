@@ -1,5 +1,8 @@
-package io.jangada.storage.disk;
+package io.jangada.storage.device;
 
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.disk.DiskLockedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,13 @@
-package io.jangada.storage.disk;
+package io.jangada.storage.device;
 
 import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.FolderLock;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.api.internal.UninterruptibleChannel;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.disk.DiskLockedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

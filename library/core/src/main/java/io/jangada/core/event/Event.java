@@ -1,4 +1,4 @@
-package io.jangada.core.step;
+package io.jangada.core.event;
 
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
@@ -10,6 +10,7 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.SpaceLevel;
+import io.jangada.core.step.WriteBatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

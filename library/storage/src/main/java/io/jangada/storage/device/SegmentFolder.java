@@ -1,4 +1,4 @@
-package io.jangada.storage.disk;
+package io.jangada.storage.device;
 
 import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.PrivateFiles;

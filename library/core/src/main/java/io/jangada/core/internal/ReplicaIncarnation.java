@@ -1,4 +1,4 @@
-package io.jangada.core.model;
+package io.jangada.core.internal;
 
 /**
  * The incarnations of replicas that have returned to a host. A <i>replica</i> is the node of one group on one host,

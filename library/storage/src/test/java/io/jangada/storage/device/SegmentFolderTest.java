@@ -1,4 +1,4 @@
-package io.jangada.storage.disk;
+package io.jangada.storage.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

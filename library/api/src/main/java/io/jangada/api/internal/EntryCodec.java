@@ -1,4 +1,4 @@
-package io.jangada.api.spi;
+package io.jangada.api.internal;
 
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;

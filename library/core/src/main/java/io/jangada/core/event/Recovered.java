@@ -1,4 +1,4 @@
-package io.jangada.core.config;
+package io.jangada.core.event;
 
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.SnapshotMeta;

@@ -1,4 +1,4 @@
-package io.jangada.core.step;
+package io.jangada.core.event;
 
 /** The reason why a request was rejected. It had no effect, so it is always safe to repeat it. */
 public enum Refusal {

@@ -1,6 +1,7 @@
-package io.jangada.storage.disk;
+package io.jangada.storage.device;
 
 import io.jangada.api.internal.UninterruptibleChannel;
+import io.jangada.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.OpenOption;

@@ -1,4 +1,4 @@
-package io.jangada.core.step;
+package io.jangada.core.event;
 
 /** A command to append to the log, with a number that identifies it in the results. */
 public final class Proposal {

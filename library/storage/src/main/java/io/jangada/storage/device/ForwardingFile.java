@@ -1,5 +1,6 @@
-package io.jangada.storage.disk;
+package io.jangada.storage.device;
 
+import io.jangada.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,4 +1,4 @@
-package io.jangada.api.spi;
+package io.jangada.api.internal;
 
 import java.io.IOException;
 import java.io.Serial;
