@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.kv.mvcc.View;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.engine.Batch;
@@ -113,7 +114,7 @@ class WatchesTest {
     @Test
     void aChangeDuringAPollIsDelivered() {
         Deque<Runnable> afterState = new ArrayDeque<>();
-        Supplier<AutoCloseable> states = () -> {
+        Supplier<View> states = () -> {
             Views views = new Views(engine, new IndexRoom(IndexMemory.ofThisProcess()), damage -> {});
             Optional.ofNullable(afterState.poll()).ifPresent(Runnable::run);
             return requireNonNull(views.acquire());
