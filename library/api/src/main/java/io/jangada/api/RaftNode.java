@@ -314,8 +314,8 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
 
     /**
      * Asks all members except witnesses for their {@link StateMachine#stateMachineVersion}, and returns the lowest. A
-     * member has version 0 if it does not answer within the request timeout. The future
-     * fails as that of {@link #readBarrier} does.
+     * member has version 0 if it does not answer within the request timeout. The future fails as that of
+     * {@link #readBarrier} does.
      *
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */

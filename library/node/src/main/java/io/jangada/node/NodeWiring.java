@@ -121,7 +121,7 @@ final class NodeWiring<R extends @Nullable Object> {
                         .receiving(Effects.ReadChunk.class, SnapshotMeta.class),
                 versions.receiving(VERSION_QUERY, VERSION),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
-                when(time::needsSurvey, () -> new ClockSurvey(time, workers.clock(), inbox, firstId))
+                when(time::needsSurvey, () -> new ClockSurvey(time, workers.clock(), firstId))
                         .receiving(CLOCK_QUERY, CLOCK),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))
                         .receiving(SKIP_QUERY, SKIP),

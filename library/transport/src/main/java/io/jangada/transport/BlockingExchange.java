@@ -1,7 +1,7 @@
 package io.jangada.transport;
 
-import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.api.internal.SafeText;
+import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.tls.TlsSetup;
 import io.jangada.transport.wire.GreetingAnswer;

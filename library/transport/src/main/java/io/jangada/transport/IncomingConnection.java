@@ -1,8 +1,8 @@
 package io.jangada.transport;
 
-import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.SafeText;
+import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.NodeId;

@@ -1,7 +1,7 @@
 package io.jangada.transport;
 
-import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.api.internal.SafeText;
+import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.ConnectionKind;

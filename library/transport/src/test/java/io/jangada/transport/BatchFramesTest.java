@@ -35,8 +35,7 @@ class BatchFramesTest {
     }
 
     /** Sends messages while the network thread is busy, and returns the content of each frame that arrives. */
-    private static List<List<Frame>> exchange(int maxFrameBytes, List<Frame> sent, int expected)
-            throws Exception {
+    private static List<List<Frame>> exchange(int maxFrameBytes, List<Frame> sent, int expected) throws Exception {
         Recorder receiver = new Recorder();
         TransportLimits limits = new TransportLimits(maxFrameBytes, 32 << 20, 128);
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());

@@ -4,7 +4,6 @@ import static io.jangada.transport.Net.N1;
 import static io.jangada.transport.Net.N2;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.transport.wire.OutgoingFrame;
 import io.jangada.api.GroupId;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
@@ -17,6 +16,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
+import io.jangada.transport.wire.OutgoingFrame;
 import io.jangada.transport.wire.RefusalReason;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -120,7 +120,8 @@ class BulkConnectionTest {
                 int beats = 200;
                 for (int i = 1; i <= beats; i++) {
                     node.send(GROUP, chunk(i));
-                    byte[] expected = OutgoingFrame.extensible(GROUP, heartbeat(i)).toBytes();
+                    byte[] expected =
+                            OutgoingFrame.extensible(GROUP, heartbeat(i)).toBytes();
                     node.send(GROUP, heartbeat(i));
                     assertThat(messages.readExactly(expected.length)).isEqualTo(expected);
                 }

@@ -1,9 +1,8 @@
 package io.jangada.transport;
 
-import java.util.Map;
-import io.jangada.transport.wire.Announcement;
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
 import io.jangada.transport.wire.MalformedFrameException;
@@ -13,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.util.Map;
 
 /** The other end of a connection, controlled by the test byte by byte. Each operation waits at most 10 s. */
 final class RawPeer implements Closeable {

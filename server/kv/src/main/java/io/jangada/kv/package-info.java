@@ -1,6 +1,4 @@
-/**
- * The key-value store. Start with {@code KeyValueStore}.
- */
+/** The key-value store. Start with {@code KeyValueStore}. */
 @NullMarked
 package io.jangada.kv;
 

@@ -36,28 +36,23 @@ public record Options(
     }
 
     public Options withForwarding(boolean forward) {
-        return new Options(
-                forward, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart);
+        return new Options(forward, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart);
     }
 
     public Options withLeaseReads(boolean allowed) {
-        return new Options(
-                forwardProposals, allowed, clockDriftPercent, promotionRounds, incarnation, earlyStart);
+        return new Options(forwardProposals, allowed, clockDriftPercent, promotionRounds, incarnation, earlyStart);
     }
 
     /** Returns a copy with another {@link #clockDriftPercent}, from 0 to 50. */
     public Options withClockDriftPercent(int percent) {
-        return new Options(
-                forwardProposals, leaseReads, percent, promotionRounds, incarnation, earlyStart);
+        return new Options(forwardProposals, leaseReads, percent, promotionRounds, incarnation, earlyStart);
     }
 
     public Options withIncarnation(long number) {
-        return new Options(
-                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, number, earlyStart);
+        return new Options(forwardProposals, leaseReads, clockDriftPercent, promotionRounds, number, earlyStart);
     }
 
     public Options withEarlyStart(boolean early) {
-        return new Options(
-                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, early);
+        return new Options(forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, early);
     }
 }

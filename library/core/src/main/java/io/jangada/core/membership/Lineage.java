@@ -11,8 +11,8 @@ import java.util.function.LongFunction;
 /**
  * The evidence that a log belongs to one group, and the rule that compares two logs.
  *
- * <p>The best evidence is the identity. But a group has none while a first member has
- * never connected. The incarnations in its membership then identify it.
+ * <p>The best evidence is the identity. But a group has none while a first member has never connected. The incarnations
+ * in its membership then identify it.
  */
 public record Lineage(Stage stage, MembershipAt latest) {
     /** Returns the lineage of a log. The function returns the membership in force at an index. */

@@ -13,9 +13,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Converts each {@link ExtensionMessage} to the base message that carries it, and back. Only custom transports
- * need this form. The values here are part of the wire format
- * ({@code docs/internals/formats/wire.md}). Stateless and thread-safe.
+ * Converts each {@link ExtensionMessage} to the base message that carries it, and back. Only custom transports need
+ * this form. The values here are part of the wire format ({@code docs/internals/formats/wire.md}). Stateless and
+ * thread-safe.
  */
 public final class ExtensionCodec {
     /** No leader has this term, so no real request has it, and a node without the extension rejects or drops it. */

@@ -4,8 +4,8 @@ package io.jangada.core.message;
  * A message that is newer than the twenty <i>base messages</i>, the other subtypes of {@link Message}. Over TCP it has
  * its own type.
  *
- * <p>Custom transports know only the base messages. They get the <i>base form</i> of an
- * extension message, which only {@link ExtensionCodec} defines. {@link ReplicaMessage} describes its own rule.
+ * <p>Custom transports know only the base messages. They get the <i>base form</i> of an extension message, which only
+ * {@link ExtensionCodec} defines. {@link ReplicaMessage} describes its own rule.
  */
 public sealed interface ExtensionMessage extends Message
         permits RemovalQuery,

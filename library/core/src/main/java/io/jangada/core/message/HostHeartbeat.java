@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version identifies the current table of the sender
  * @param acknowledged the version of the receiver's table that the sender has, or 0
- * @param table the row of each running group by its id; null if the receiver does not need it. Hosts
- *     send each other changed rows in another message.
+ * @param table the row of each running group by its id; null if the receiver does not need it. Hosts send each other
+ *     changed rows in another message.
  */
 public record HostHeartbeat(
         NodeId from,

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message without a type of its own on the wire. It travels in a {@code ForwardRequest} of term 0, which all
- * transports carry and a release without that notice ignores. Each new message is a record in this file, and a line in {@link Id}.
+ * transports carry and a release without that notice ignores. Each new message is a record in this file, and a line in
+ * {@link Id}.
  *
  * <p>A notice can be lost, repeated or late, and changes no term. Its receiver must check that the sender is a member.
  */
@@ -66,8 +67,7 @@ public sealed interface Notice {
     }
 
     /**
-     * Commands with consecutive ids of one run. The leader
-     * appends each only if it has appended the previous one.
+     * Commands with consecutive ids of one run. The leader appends each only if it has appended the previous one.
      *
      * @param afterId the command that the first one must follow; 0 if there is none
      */

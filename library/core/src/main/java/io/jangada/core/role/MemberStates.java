@@ -69,8 +69,7 @@ final class MemberStates {
 
     /** A custom transport need not report connections, and a report can arrive before that. */
     private boolean mustReport(NodeId node) {
-        return isWatched(node)
-                && (reports.containsKey(node) || context.incarnations.isReported(node));
+        return isWatched(node) && (reports.containsKey(node) || context.incarnations.isReported(node));
     }
 
     /** Returns whether a member has the state. */

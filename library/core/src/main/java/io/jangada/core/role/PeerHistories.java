@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * node with entries follows and elects only peers whose {@link HistoryNotice} shows the same group.
  *
  * <p>A node sends its notice with each connection and membership. If a request arrives without sufficient evidence, the
- * node drops it and asks the sender. If the transport reports no incarnations, the logs lack the evidence, and peers are not checked.
+ * node drops it and asks the sender. If the transport reports no incarnations, the logs lack the evidence, and peers
+ * are not checked.
  */
 final class PeerHistories {
     private static final int MAX_EARLY = 256;
@@ -89,8 +90,7 @@ final class PeerHistories {
 
     /** Returns whether this node and a peer exchange notices. */
     boolean isChecked(NodeId node) {
-        return context.config.options().incarnation() != 0
-                && of(node).checked;
+        return context.config.options().incarnation() != 0 && of(node).checked;
     }
 
     /** Returns whether a peer has reported entries. Only for a node with an empty log, which keeps each notice. */

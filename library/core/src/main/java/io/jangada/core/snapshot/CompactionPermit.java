@@ -4,9 +4,7 @@ import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.model.SnapshotMeta;
 
-/**
- * A snapshot without content, with which a leader allows a witness to compact its log.
- */
+/** A snapshot without content, with which a leader allows a witness to compact its log. */
 public final class CompactionPermit {
     private static final long FINGERPRINT = -1;
 

@@ -116,7 +116,7 @@ public final class MessageText {
             return granted ? "yes" : "no";
         }
 
-            @Override
+        @Override
         public void onPreVoteRequest(PreVoteRequest m) {
             words = "last " + m.lastLogIndex() + "@" + m.lastLogTerm();
         }

@@ -1,10 +1,9 @@
 package io.jangada.node.bootstrap;
 
-import io.jangada.core.membership.ReleaseNumber;
-import java.io.EOFException;
 import io.jangada.api.internal.Addresses;
 import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.membership.Lineage;
+import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.core.message.HistoryNotice;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -15,6 +14,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -112,8 +112,7 @@ final class DigestExchange {
     private boolean isAwaited(NodeId peer, AppliedMark own, Turn turn) {
         Answer answer = answerOf(peer, own.id());
         if (answer == null) {
-            return turn.nowNanos() - startNanos < turn.patienceNanos()
-                    && !StatePeers.isAbsent(turn, peer);
+            return turn.nowNanos() - startNanos < turn.patienceNanos() && !StatePeers.isAbsent(turn, peer);
         }
         return answer.notice.kind() == Kind.COMPUTING && turn.nowNanos() - answer.atNanos < turn.patienceNanos();
     }
@@ -158,8 +157,7 @@ final class DigestExchange {
     List<NodeId> silent(Turn turn) {
         long id = mark == null ? 0 : mark.id();
         return StatePeers.peers(turn).stream()
-                .filter(peer ->
-                        answerOf(peer, id) == null && !digests.containsKey(peer))
+                .filter(peer -> answerOf(peer, id) == null && !digests.containsKey(peer))
                 .toList();
     }
 

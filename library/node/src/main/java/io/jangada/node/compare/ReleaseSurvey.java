@@ -1,6 +1,5 @@
 package io.jangada.node.compare;
 
-import java.util.function.Predicate;
 import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The only gate for new formats: determines whether all members, including learners and witnesses, run this release.
@@ -63,7 +63,10 @@ public final class ReleaseSurvey implements Duty {
         }
         // The latest change of the members may still be undone.
         Set<NodeId> peers = new TreeSet<>(turn.members().members());
-        peers.addAll(turn.raft().membershipAt(turn.status().commitIndex()).membership().members());
+        peers.addAll(turn.raft()
+                .membershipAt(turn.status().commitIndex())
+                .membership()
+                .members());
         peers.remove(turn.self());
         if (current.keySet().containsAll(peers)) {
             end(call -> call.round < round && current.equals(previous), true);

@@ -65,8 +65,7 @@ final class SnapshotGate {
 
     /** Without another member and a majority for the mark, waiting would only delay the recovery of the group. */
     private static boolean canCompare(Turn turn) {
-        return StatePeers.peers(turn).stream()
-                        .anyMatch(peer -> !StatePeers.isAbsent(turn, peer))
+        return StatePeers.peers(turn).stream().anyMatch(peer -> !StatePeers.isAbsent(turn, peer))
                 && Quorum.isMajority(turn.members(), voter -> !StatePeers.isAbsent(turn, voter));
     }
 }

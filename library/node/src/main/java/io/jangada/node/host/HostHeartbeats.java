@@ -1,8 +1,5 @@
 package io.jangada.node.host;
 
-import io.jangada.core.membership.ReleaseNumber;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.HostReceiver;
@@ -10,6 +7,7 @@ import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
+import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.GroupRow;
@@ -31,6 +29,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges one heartbeat in each interval with each other host. It names the term and the leader of their common
@@ -254,10 +254,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
             GroupRow row = table.rows().get(id);
             GroupId group = new GroupId(id);
             // A replica without a leader may look for later members, which accept it only after its row.
-            if (row != null
-                    && (row.leader().isNone()
-                            || peer.row(group) != null
-                            || !groups.runsWithout(group, host))) {
+            if (row != null && (row.leader().isNone() || peer.row(group) != null || !groups.runsWithout(group, host))) {
                 part.put(id, row);
                 otherLeaders -= changes == null && table.leads(row) ? 1 : 0;
             } else if (changes != null) {

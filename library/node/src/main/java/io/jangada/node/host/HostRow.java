@@ -25,9 +25,7 @@ record HostRow(LeaderPolicy policy, long lagNanos, int otherLeaders) {
         GroupRow row = table.remove(HostHeartbeats.GROUP.value());
         return row == null
                 ? ABSENT
-                : new HostRow(
-                        LeaderPolicy.of(row.term()),
-                        Math.max(0, row.identity()),
-                        (int) row.leader().value());
+                : new HostRow(LeaderPolicy.of(row.term()), Math.max(0, row.identity()), (int)
+                        row.leader().value());
     }
 }

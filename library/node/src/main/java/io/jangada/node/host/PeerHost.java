@@ -177,9 +177,7 @@ final class PeerHost {
         if (complete) {
             table.rows().keySet().forEach(group -> next.putIfAbsent(group, RowTable.REMOVED));
         }
-        next.entrySet()
-                .removeIf(row ->
-                        !table.put(row.getKey(), row.getValue().term() < 0 ? null : row.getValue()));
+        next.entrySet().removeIf(row -> !table.put(row.getKey(), row.getValue().term() < 0 ? null : row.getValue()));
         leaders = (complete ? table.leaders() : 0) + hostRow.otherLeaders();
         if (!hostRow.equals(previousRow)) {
             changed.accept(HostHeartbeats.GROUP);

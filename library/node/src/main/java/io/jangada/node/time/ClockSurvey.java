@@ -10,7 +10,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.node.compare.StatePeers;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
-import io.jangada.node.request.Inbox;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +24,6 @@ public final class ClockSurvey implements Duty {
 
     private final GroupTime time;
     private final Clock clock;
-    private final Inbox<?> inbox;
     private final Map<NodeId, Long> answers = new HashMap<>();
     private long number;
     /** The start of the survey that {@link #number} identifies. */
@@ -33,10 +31,9 @@ public final class ClockSurvey implements Duty {
 
     private long askAtNanos;
 
-    public ClockSurvey(GroupTime time, Clock clock, Inbox<?> inbox, long firstNumber) {
+    public ClockSurvey(GroupTime time, Clock clock, long firstNumber) {
         this.time = time;
         this.clock = clock;
-        this.inbox = inbox;
         this.number = firstNumber;
     }
 
@@ -75,8 +72,7 @@ public final class ClockSurvey implements Duty {
                 .filter(millis -> millis >= startMillis - GroupTime.TOLERANCE_MILLIS)
                 .count();
         boolean complete = 2 * confirming > voters.size() || times.size() == voters.size();
-        if (complete
-                || (turn.nowNanos() - startNanos >= turn.electionNanos() && answers.size() > 1)) {
+        if (complete || (turn.nowNanos() - startNanos >= turn.electionNanos() && answers.size() > 1)) {
             int majority = voters.size() / 2 + 1;
             long proven = times.size() < majority ? 0 : startMillis - times.get(majority - 1);
             conclude(times.isEmpty() ? 0 : startMillis - times.get((times.size() - 1) / 2), proven, turn);

@@ -93,7 +93,12 @@ final class VirtualHosts extends VirtualRig {
 
     SharedTransport startHost(long host) {
         SharedTransport shared = SharedTransport.assemble(
-                NodeId.of(host), new HostWire(host), Timing.DEFAULT, SharedTransport.Parts.NONE, () -> nowNanos + stepNanos, random.nextLong());
+                NodeId.of(host),
+                new HostWire(host),
+                Timing.DEFAULT,
+                SharedTransport.Parts.NONE,
+                () -> nowNanos + stepNanos,
+                random.nextLong());
         drive(new Place(host, 0), shared.workers());
         shared.spreadLeaders(spreads);
         return shared;

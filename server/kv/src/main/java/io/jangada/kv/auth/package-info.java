@@ -1,6 +1,4 @@
-/**
- * Users, roles and permissions: the replicated state, its changes, and the permissions that each request needs.
- */
+/** Users, roles and permissions: the replicated state, its changes, and the permissions that each request needs. */
 @NullMarked
 package io.jangada.kv.auth;
 

@@ -1,6 +1,4 @@
-/**
- * The storage interface of the key-value store and its two implementations: RocksDB on disk and a tree in memory.
- */
+/** The storage interface of the key-value store and its two implementations: RocksDB on disk and a tree in memory. */
 @NullMarked
 package io.jangada.kv.engine;
 

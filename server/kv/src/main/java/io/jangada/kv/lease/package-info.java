@@ -1,6 +1,4 @@
-/**
- * The remaining times of leases, and which of them have expired.
- */
+/** The remaining times of leases, and which of them have expired. */
 @NullMarked
 package io.jangada.kv.lease;
 

@@ -1,6 +1,4 @@
-/**
- * Requests and responses of the multi-version store. Fields have the same meaning as in etcd's v3 API.
- */
+/** Requests and responses of the multi-version store. Fields have the same meaning as in etcd's v3 API. */
 @NullMarked
 package io.jangada.kv.model;
 

@@ -1,6 +1,4 @@
-/**
- * Watches: the changes of a store in order, for any number of receivers.
- */
+/** Watches: the changes of a store in order, for any number of receivers. */
 @NullMarked
 package io.jangada.kv.watch;
 

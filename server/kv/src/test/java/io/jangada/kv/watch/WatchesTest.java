@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.kv.mvcc.View;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.engine.Batch;
@@ -17,6 +16,7 @@ import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.kv.mvcc.IndexRoom;
+import io.jangada.kv.mvcc.View;
 import io.jangada.kv.mvcc.Views;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
