@@ -200,8 +200,7 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
 
     void connect(SimulatedMember peer) {
         if (!peer.equals(this)) {
-            requireNonNull(receiver)
-                    .peerConnected(NodeId.of(peer.host.number), peer.incarnation);
+            requireNonNull(receiver).peerConnected(NodeId.of(peer.host.number), peer.incarnation);
         }
     }
 

@@ -1,6 +1,4 @@
-/**
- * Recording of client requests and results, and a check whether they are linearizable.
- */
+/** Recording of client requests and results, and a check whether they are linearizable. */
 @NullMarked
 package io.jangada.testkit.history;
 

@@ -1,6 +1,4 @@
-/**
- * Simulated network faults for real sockets between real processes.
- */
+/** Simulated network faults for real sockets between real processes. */
 @NullMarked
 package io.jangada.testkit.net;
 

@@ -25,8 +25,7 @@ public record Operations(
         int clockDriftPercent) {
 
     /** No operations. */
-    public static final Operations NONE =
-            new Operations(Set.of(), 0, Long.MAX_VALUE, 0, 0, SnapshotLimits.DEFAULT, 10);
+    public static final Operations NONE = new Operations(Set.of(), 0, Long.MAX_VALUE, 0, 0, SnapshotLimits.DEFAULT, 10);
 
     public Operations {
         activities = Set.copyOf(activities);
@@ -41,13 +40,7 @@ public record Operations(
         Set<Activity> more = EnumSet.of(Activity.HOSTS, Activity.INCARNATIONS);
         more.addAll(activities);
         return new Operations(
-                more,
-                spares == 4 ? 2 : 1,
-                intervalNanos,
-                snapshotEntries,
-                ballastBytes,
-                snapshots,
-                clockDriftPercent);
+                more, spares == 4 ? 2 : 1, intervalNanos, snapshotEntries, ballastBytes, snapshots, clockDriftPercent);
     }
 
     /** Returns the probability of an activity. Those that take the place of the usual case are rarer. */

@@ -108,11 +108,8 @@ enum LastingFailure {
     Operations operations(SimRandom chance, long timeoutNanos) {
         boolean incarnations =
                 switch (this) {
-                    case ERASED_MAJORITY,
-                            WIPED_MEMBER_ADDED_AGAIN,
-                            
-                            LOST_ADDITION,
-                            REMOVAL_OF_A_DISCONNECTED_LEADER -> true;
+                    case ERASED_MAJORITY, WIPED_MEMBER_ADDED_AGAIN, LOST_ADDITION, REMOVAL_OF_A_DISCONNECTED_LEADER ->
+                        true;
                     case REPLACEMENT_OF_A_DEAD_MEMBER, SLOW_REPLACEMENT_OF_A_WITNESS -> chance.chance(0.5);
                     default -> false;
                 };

@@ -1,7 +1,7 @@
 package io.jangada.testkit.sim.node;
 
-import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
@@ -48,8 +48,7 @@ final class MessageChecks {
 
     void received(Message message) {
         if (message instanceof ExtensionMessage) {
-            world.checks()
-                    .report(new SafetyViolation("Compatibility", "a custom transport cannot carry " + message));
+            world.checks().report(new SafetyViolation("Compatibility", "a custom transport cannot carry " + message));
         }
         world.checks().received(message);
     }

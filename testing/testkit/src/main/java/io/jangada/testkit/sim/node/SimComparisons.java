@@ -1,6 +1,5 @@
 package io.jangada.testkit.sim.node;
 
-import java.util.function.BooleanSupplier;
 import io.jangada.api.Observation;
 import io.jangada.api.StateComparison;
 import io.jangada.core.model.Membership;
@@ -13,6 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** The calls that compare the digests, the versions and the releases of the members. */
 record SimComparisons(SimWorld world, Map<NodeId, ObservedProcess> processes) {

@@ -133,8 +133,7 @@ public final class SimHost {
         RaftHost host = configure(RecordedHost.of(null, coverage).builder())
                 .transport(config -> {
                     Transport faulty = factory.hostTransport(network.apply(config.incarnation()));
-                    transport[0] =
-                            new IdleDetector(id, world, new ObservedGroups(this, faulty), this::leads);
+                    transport[0] = new IdleDetector(id, world, new ObservedGroups(this, faulty), this::leads);
                     return transport[0];
                 })
                 .environment(process)

@@ -1,8 +1,5 @@
 package io.jangada.testkit.sim.world;
 
-import java.util.function.BooleanSupplier;
-import java.util.Collections;
-import java.util.ArrayList;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.SnapshotLimits;
@@ -14,11 +11,14 @@ import io.jangada.testkit.sim.Fault;
 import io.jangada.testkit.sim.FaultPlan;
 import io.jangada.testkit.sim.Harm;
 import io.jangada.testkit.sim.SimRandom;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /** The nodes of a simulation and their settings: initial membership, witnesses, priorities, releases and options. */
