@@ -2,6 +2,10 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
@@ -38,6 +42,20 @@ class UpgradeTest {
             group.lost = message -> asks(message, old);
             assertThat(answer(group, follower.allMembersUpgraded())).isEqualTo(old.equals(Group.idOf(follower)));
         }
+    }
+
+    @Test
+    void aMemberWhoseRemovalIsNotCommittedStillAnswers() {
+        Group group = new Group(Group.Setup.of(3));
+        LocalNode<String> leader = group.elect();
+        group.pass(200);
+        MembershipStep removal = new MembershipStep.Remove(Group.idOf(group.followerOf(leader)));
+        // The joint membership commits, and the one without the member does not.
+        long joint = leader.status().raft().lastIndex() + 1;
+        group.lost = message -> message instanceof AppendResponse response && response.matchIndex() > joint;
+        leader.changeMembership(MembershipChange.of(removal), Duration.ofMinutes(1));
+        group.passUntil(() -> leader.status().raft().lastIndex() > joint);
+        assertThat(answer(group, leader.allMembersUpgraded())).isTrue();
     }
 
     @Test

@@ -207,7 +207,7 @@ public sealed interface GroupRequest {
 
     /**
      * A query whether the group is new. The answer is then {@code WAITING}, with the milliseconds until instances may
-     * send claims. Members of 0.4.0 reject it.
+     * send claims.
      */
     record GetNewGroupWait() implements GroupRequest {
         @Override
@@ -216,7 +216,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** A query for the addresses of the voters, as the names of rows. Members before 0.6.0 reject it. */
+    /** A query for the addresses of the voters, as the names of rows. */
     record GetVoters() implements GroupRequest {
         @Override
         public void writeTo(DataOutputStream out) throws IOException {

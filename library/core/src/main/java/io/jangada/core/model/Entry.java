@@ -49,7 +49,7 @@ public final class Entry {
                 new PayloadWriter().u64(epochMillis).toBytes());
     }
 
-    /** Returns a no-op at which the members compare their states. Releases before 0.5.0 ignore its payload. */
+    /** Returns a no-op at which the members compare their states. */
     public static Entry mark(long index, long term, long id) {
         return new Entry(
                 index,

@@ -51,7 +51,7 @@ public final class ReleaseSurvey implements Duty {
         } else if (notice instanceof Notice.Release answer
                 && answer.round() == round
                 && answer.number() >= ReleaseNumber.OWN
-                && turn.members().isMember(from)) {
+                && peers(turn).contains(from)) {
             current.put(from, answer.run());
         }
     }
@@ -61,13 +61,7 @@ public final class ReleaseSurvey implements Duty {
         if (calls.isEmpty()) {
             return NEVER;
         }
-        // The latest change of the members may still be undone.
-        Set<NodeId> peers = new TreeSet<>(turn.members().members());
-        peers.addAll(turn.raft()
-                .membershipAt(turn.status().commitIndex())
-                .membership()
-                .members());
-        peers.remove(turn.self());
+        Set<NodeId> peers = peers(turn);
         if (current.keySet().containsAll(peers)) {
             end(call -> call.round < round && current.equals(previous), true);
             previous = current;
@@ -83,6 +77,17 @@ public final class ReleaseSurvey implements Duty {
             peers.forEach(peer -> turn.send(peer, new Notice.ReleaseQuery(round)));
         }
         return Math.min(askAtNanos, calls.get(0).deadlineNanos);
+    }
+
+    private static Set<NodeId> peers(Turn turn) {
+        // The latest change of the members may still be undone.
+        Set<NodeId> peers = new TreeSet<>(turn.members().members());
+        peers.addAll(turn.raft()
+                .membershipAt(turn.status().commitIndex())
+                .membership()
+                .members());
+        peers.remove(turn.self());
+        return peers;
     }
 
     private void end(Predicate<Call> which, boolean result) {
