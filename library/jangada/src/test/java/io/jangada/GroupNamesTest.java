@@ -66,6 +66,7 @@ class GroupNamesTest {
     private static final List<String> ABOUT_ALL_GROUPS = List.of(
             "BulkLink",
             "GuardedExecutor",
+            "HostHeartbeats",
             "HostedGroups",
             "OwnAddress",
             "NamedListener",
