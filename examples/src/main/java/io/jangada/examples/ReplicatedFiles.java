@@ -93,6 +93,12 @@ public final class ReplicatedFiles implements StateMachine<String> {
     }
 
     private record Links(Path folder) implements StateSnapshot {
+        /** Commands replace files instead of writing to them, so the linked files never change. */
+        @Override
+        public boolean isFrozen() {
+            return true;
+        }
+
         @Override
         public List<StateFile> files() throws IOException {
             return filesIn(folder);

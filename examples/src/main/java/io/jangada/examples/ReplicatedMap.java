@@ -68,6 +68,12 @@ public final class ReplicatedMap implements StateMachine<String> {
     }
 
     private record Copy(Map<String, String> values) implements StateSnapshot {
+        /** Lets commands continue while the node writes this copy. */
+        @Override
+        public boolean isFrozen() {
+            return true;
+        }
+
         @Override
         public void writeTo(OutputStream out) throws IOException {
             DataOutputStream data = new DataOutputStream(out);

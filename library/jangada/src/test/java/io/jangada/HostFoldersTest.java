@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host deletes the data that it is told to delete, and nothing that an operator has put into its folder. */
 @Timeout(120)
@@ -123,13 +125,19 @@ class HostFoldersTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     @Tag("slow")
-    void aRemovalThatHasWaitedInVainForASnapshotCanBeRepeated() throws IOException {
+    void aRemovalThatHasWaitedInVainForASnapshotCanBeRepeated(boolean frozen) throws IOException {
         CompletableFuture<Boolean> began = new CompletableFuture<>();
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         StateSnapshot slow = new StateSnapshot() {
+            @Override
+            public boolean isFrozen() {
+                return frozen;
+            }
+
             @Override
             public void writeTo(OutputStream out) {
                 began.complete(true);

@@ -44,6 +44,11 @@ public final class Lines implements StateMachine<String> {
 
     private record Copy(List<String> lines) implements StateSnapshot {
         @Override
+        public boolean isFrozen() {
+            return true;
+        }
+
+        @Override
         public void writeTo(OutputStream out) throws IOException {
             DataOutputStream data = new DataOutputStream(out);
             data.writeInt(lines.size());

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,8 +33,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(180)
 class SnapshotMistakesTest {
@@ -45,6 +42,13 @@ class SnapshotMistakesTest {
     private interface Writer extends StateSnapshot {
         @Override
         default void close() {}
+    }
+
+    private interface Frozen extends Writer {
+        @Override
+        default boolean isFrozen() {
+            return true;
+        }
     }
 
     @Test
@@ -88,6 +92,7 @@ class SnapshotMistakesTest {
         try (StateSnapshot state =
                 SnapshotFolder.write(folder -> Files.createSymbolicLink(folder.resolve("link"), nodes.path("")))) {
             assertThat(live).exists();
+            assertThat(state.isFrozen()).isTrue();
             Files.writeString(live, "new");
             SnapshotFolder.read(state.files(), folder -> assertThat(folder.resolve("link/live"))
                     .hasContent("old"));
@@ -169,7 +174,7 @@ class SnapshotMistakesTest {
         }
         Text text = new Closing();
         // The PrintStream hides that the closed node rejects the bytes.
-        text.snapshots = () -> Optional.of((Writer) out -> {
+        text.snapshots = () -> Optional.of((Frozen) out -> {
             begun.complete(true);
             released.join();
             new PrintStream(out, true, UTF_8).print("a");
@@ -260,72 +265,6 @@ class SnapshotMistakesTest {
         node.propose(bytes("b")).join();
         assertThat(node.status().raft().snapshotIndex())
                 .isEqualTo(node.newestSnapshot().orElseThrow().index());
-    }
-
-    /** Has snapshots of one file, which either each command or {@code files()} writes. */
-    private final class OneFile extends Text {
-        final CompletableFuture<Boolean> begun = new CompletableFuture<>();
-        final CompletableFuture<Boolean> released = new CompletableFuture<>();
-        private final Path file = nodes.path("state");
-        private final boolean live;
-
-        OneFile(boolean live) {
-            this.live = live;
-        }
-
-        @Override
-        public void batchApplied(long index) {
-            try {
-                if (live) {
-                    Files.writeString(file, value);
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        @Override
-        public Optional<StateSnapshot> snapshot() {
-            String image = value;
-            return Optional.of(new Writer() {
-                @Override
-                public List<StateFile> files() throws IOException {
-                    begun.complete(true);
-                    released.join();
-                    return List.of(StateFile.at(live ? file : Files.writeString(file, image)));
-                }
-
-                @Override
-                public void writeTo(OutputStream out) {}
-            });
-        }
-
-        @Override
-        public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
-            value = Files.readString(files.get(0).path().orElseThrow());
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true,false", "true,true", "false,false", "false,true"})
-    void aSnapshotNeverContainsACommandThatRunsDuringFiles(boolean live, boolean underLoad) throws Exception {
-        OneFile machine = new OneFile(live);
-        RaftNode<String> node = nodes.restart(machine);
-        node.propose(bytes("a")).join();
-        CompletableFuture<?> taken = node.takeSnapshot();
-        machine.begun.join();
-        String expected = node.propose(bytes("b")).join();
-        machine.released.complete(true);
-        while (underLoad && !taken.isDone()) {
-            expected = node.propose(bytes("c")).join();
-        }
-
-        String outcome = taken.handle((meta, why) -> why == null ? "taken" : why.toString())
-                .join();
-        assertThat(outcome).containsPattern(live && underLoad ? "^taken|has changed" : "^taken");
-        OneFile restarted = new OneFile(live);
-        restarted.released.complete(true);
-        assertThat(restarted.readOn(nodes.restart(restarted))).isEqualTo(expected);
     }
 
     @Test

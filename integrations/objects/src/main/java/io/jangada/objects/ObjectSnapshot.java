@@ -48,6 +48,11 @@ final class ObjectSnapshot implements StateSnapshot {
     }
 
     @Override
+    public boolean isFrozen() {
+        return true;
+    }
+
+    @Override
     public void writeTo(OutputStream out) throws IOException {
         if (state.length > 0) {
             verifier.accept(state);

@@ -46,7 +46,9 @@ final class ObjectFormatTest {
 
     private static String snapshotOf(ObjectMachine<?> machine) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        machine.snapshot().orElseThrow().writeTo(out);
+        var snapshot = machine.snapshot().orElseThrow();
+        assertThat(snapshot.isFrozen()).isTrue();
+        snapshot.writeTo(out);
         return out.toString(StandardCharsets.ISO_8859_1);
     }
 

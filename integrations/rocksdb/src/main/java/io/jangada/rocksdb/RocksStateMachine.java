@@ -195,6 +195,11 @@ public final class RocksStateMachine<R extends @Nullable Object>
         }
 
         @Override
+        public boolean isFrozen() {
+            return true;
+        }
+
+        @Override
         public List<StateFile> files() throws IOException {
             if (failure != null) {
                 throw failure;

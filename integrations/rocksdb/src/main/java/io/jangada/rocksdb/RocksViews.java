@@ -44,6 +44,11 @@ final class RocksViews {
         private volatile boolean closed;
 
         @Override
+        public boolean isFrozen() {
+            return true;
+        }
+
+        @Override
         public synchronized void writeTo(OutputStream stream) throws IOException {
             DataOutputStream out = new DataOutputStream(stream);
             for (cursor().seek(new byte[] {RocksGeneration.DATA}); cursor().isValid(); cursor.next()) {

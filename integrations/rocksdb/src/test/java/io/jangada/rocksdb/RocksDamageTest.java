@@ -94,6 +94,7 @@ final class RocksDamageTest {
             RocksStateMachine<String> target = filled(store, 2);
             Map<String, String> expected = contentOf(source);
             try (StateSnapshot state = source.snapshot().orElseThrow()) {
+                assertThat(state.isFrozen()).isTrue();
                 List<StateFile> files = state.files();
                 for (int i = 0; i < files.size(); i++) {
                     byte[] intact = Files.readAllBytes(files.get(i).path().orElseThrow());

@@ -27,7 +27,9 @@ final class RocksViewsTest {
             machine.apply(index, 1, command.getBytes(UTF_8));
             machine.batchApplied(index, 1);
         }
-        return machine.stateForDigest().orElseThrow();
+        StateSnapshot view = machine.stateForDigest().orElseThrow();
+        assertThat(view.isFrozen()).isTrue();
+        return view;
     }
 
     private static byte[] bytes(StateSnapshot state) throws IOException {

@@ -151,8 +151,8 @@ public interface StateMachine<R extends @Nullable Object> {
 
     /**
      * Returns the current state for a snapshot. Called between two batches, after {@link #batchApplied(long, long)}.
-     * Commands wait for this method, so it must be fast: copy a small state, or use a snapshot of the storage engine.
-     * The node writes the result on another thread.
+     * Commands and queries wait for this method. They also wait until the node has stored the result, unless it is
+     * {@linkplain StateSnapshot#isFrozen frozen}.
      *
      * <p>The node closes a snapshot before it asks for the next one. An exception fails only this snapshot, so it must
      * leave the state unchanged.
@@ -211,9 +211,8 @@ public interface StateMachine<R extends @Nullable Object> {
 
     /**
      * Returns the state from which the node computes a digest, to compare it with those of the other members. A member
-     * that differs from the majority stops. Called as {@link #snapshot} is, so it must be fast. The node calls only
-     * {@link StateSnapshot#writeTo} and {@code close}, on another thread. Several results and a snapshot can be open at
-     * once.
+     * that differs from the majority stops. Commands wait as they do for {@link #snapshot}. The node reads the result
+     * only with {@link StateSnapshot#writeTo}. Several results and a snapshot can be open at once.
      *
      * <p>Equal states must write equal bytes on all members, also after a restore. If your snapshots do, return
      * {@code snapshot()}. If you maintain a hash of the state, write only that.

@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * The state of a {@link StateMachine} at one log index. Later commands do not change it.
+ * The state of a {@link StateMachine} at one log index.
  *
  * <p>There are two kinds:
  *
@@ -17,14 +17,21 @@ import java.util.List;
  *       the files that it lacks. {@code io.jangada.SnapshotFolder} creates them from a folder.
  * </ul>
  *
- * <p>The node calls these methods on one thread at a time, while the state machine applies further commands on another.
- * If a method throws an exception, the node logs it, continues without this snapshot, and takes another one later.
+ * <p>The node reads and closes a snapshot on the thread of the state machine, before the next command or query. So these
+ * methods may use the live state. To let commands continue meanwhile, see {@link #isFrozen}.
+ *
+ * <p>If a method throws an exception, the node logs it, continues without this snapshot, and takes another one later.
  */
 public interface StateSnapshot extends AutoCloseable {
     /** Returns a snapshot that writes a copy of these bytes. {@link StateMachine#restore} gets them as a stream. */
     static StateSnapshot of(byte[] state) {
         byte[] copy = requireNonNull(state, "state").clone();
         return new StateSnapshot() {
+            @Override
+            public boolean isFrozen() {
+                return true;
+            }
+
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 out.write(copy);
@@ -33,6 +40,17 @@ public interface StateSnapshot extends AutoCloseable {
             @Override
             public void close() {}
         };
+    }
+
+    /**
+     * Returns whether this snapshot is independent of all later calls of the state machine, including {@code restore}.
+     * A copy, an immutable structure and a snapshot of a storage engine are. The node then reads and closes it on
+     * another thread, while commands continue. A wrapper returns the result of the snapshot that it wraps.
+     *
+     * <p>If this returns true for a snapshot that reads the live state, commands take effect twice after a restore.
+     */
+    default boolean isFrozen() {
+        return false;
     }
 
     /**

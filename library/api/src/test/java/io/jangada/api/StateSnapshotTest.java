@@ -13,6 +13,7 @@ final class StateSnapshotTest {
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         try (StateSnapshot snapshot = StateSnapshot.of(state)) {
             state[0] = 9;
+            assertThat(snapshot.isFrozen()).isTrue();
             assertThat(snapshot.files()).isEmpty();
             snapshot.writeTo(written);
         }

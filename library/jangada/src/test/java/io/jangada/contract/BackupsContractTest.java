@@ -150,6 +150,11 @@ final class BackupsContractTest {
                 byte[] frozen = bytes(text());
                 return Optional.of(new StateSnapshot() {
                     @Override
+                    public boolean isFrozen() {
+                        return true;
+                    }
+
+                    @Override
                     public void writeTo(OutputStream out) throws IOException {
                         writing.complete(true);
                         proceed.join();

@@ -21,6 +21,11 @@ final class SoakLedger implements StateMachine<Integer> {
     /** The content of a ledger. If a command was applied twice, there are more commands than numbers. */
     record Content(BitSet numbers, long commands, long orderHash) implements StateSnapshot {
         @Override
+        public boolean isFrozen() {
+            return true;
+        }
+
+        @Override
         public void writeTo(OutputStream out) throws IOException {
             out.write(
                     ByteBuffer.allocate(16).putLong(commands).putLong(orderHash).array());

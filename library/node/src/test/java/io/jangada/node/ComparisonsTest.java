@@ -80,6 +80,11 @@ class ComparisonsTest {
             open++;
             return Optional.of(new StateSnapshot() {
                 @Override
+                public boolean isFrozen() {
+                    return true;
+                }
+
+                @Override
                 public void writeTo(OutputStream out) throws IOException {
                     whileRead.run();
                     out.write(state);

@@ -109,6 +109,11 @@ public final class Group extends VirtualRig {
             byte[] state = bytes(String.join(",", applied));
             return Optional.of(new StateSnapshot() {
                 @Override
+                public boolean isFrozen() {
+                    return true;
+                }
+
+                @Override
                 public void writeTo(OutputStream out) throws IOException {
                     out.write(state);
                 }

@@ -65,6 +65,11 @@ final class SessionSnapshot implements StateSnapshot {
     }
 
     @Override
+    public boolean isFrozen() {
+        return inner.isFrozen();
+    }
+
+    @Override
     public List<StateFile> files() throws IOException {
         List<StateFile> files = new ArrayList<>(permitsFiles ? inner.files() : List.of());
         if (files.stream().anyMatch(file -> file.name().equals(TABLE_FILE))) {

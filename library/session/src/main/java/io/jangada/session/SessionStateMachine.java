@@ -411,6 +411,11 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
         Objects.requireNonNull(limits, "limits");
         StateSnapshot borrowed = new StateSnapshot() {
             @Override
+            public boolean isFrozen() {
+                return state.isFrozen();
+            }
+
+            @Override
             public void writeTo(OutputStream out) throws IOException {
                 state.writeTo(out);
             }

@@ -44,6 +44,11 @@ public final class BackupState implements StateSnapshot {
     }
 
     @Override
+    public boolean isFrozen() {
+        return true;
+    }
+
+    @Override
     public void writeTo(OutputStream out) throws IOException {
         StateWriter.writeBackup(view, out);
     }

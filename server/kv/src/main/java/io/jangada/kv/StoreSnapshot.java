@@ -28,6 +28,11 @@ final class StoreSnapshot implements StateSnapshot {
         this.capture = engine.capture().orElse(null);
     }
 
+    @Override
+    public boolean isFrozen() {
+        return true;
+    }
+
     /**
      * Returns the engine's files, or an empty list if the engine has none or if the files already contain later
      * commands. The state is then written as a stream.

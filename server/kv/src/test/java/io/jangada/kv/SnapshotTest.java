@@ -138,6 +138,7 @@ class SnapshotTest {
             store.batchApplied(4);
             long hash = store.stateHash();
             StateSnapshot held = store.snapshot().orElseThrow();
+            assertThat(held.isFrozen()).isTrue();
             store.apply(5, 1, KvCommands.encode(put("a", "2")));
             store.batchApplied(5);
             ByteArrayOutputStream out = new ByteArrayOutputStream();

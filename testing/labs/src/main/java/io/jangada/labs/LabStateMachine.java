@@ -92,6 +92,11 @@ final class LabStateMachine implements StateMachine<Long> {
         }
         return Optional.of(new StateSnapshot() {
             @Override
+            public boolean isFrozen() {
+                return true;
+            }
+
+            @Override
             public void writeTo(OutputStream out) throws IOException {
                 present.writeTo(out);
             }

@@ -45,6 +45,11 @@ final class CountingMachine implements StateMachine<Boolean> {
 
     private record State(CommandCount.Snapshot commands, int paddingMebibytes) implements StateSnapshot {
         @Override
+        public boolean isFrozen() {
+            return true;
+        }
+
+        @Override
         public void writeTo(OutputStream out) throws IOException {
             DataOutputStream data = new DataOutputStream(out);
             data.writeLong(commands.count());

@@ -303,6 +303,11 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         WireText.Content entries = maps.copy();
         return Optional.of(new StateSnapshot() {
             @Override
+            public boolean isFrozen() {
+                return true;
+            }
+
+            @Override
             public void writeTo(OutputStream stream) throws IOException {
                 DataOutputStream out = new DataOutputStream(new BufferedOutputStream(stream));
                 out.write(start);

@@ -35,7 +35,9 @@ final class CoordinationStateTest {
 
     private byte[] snapshot() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        state.snapshot().orElseThrow().writeTo(bytes);
+        var snapshot = state.snapshot().orElseThrow();
+        assertThat(snapshot.isFrozen()).isTrue();
+        snapshot.writeTo(bytes);
         return bytes.toByteArray();
     }
 

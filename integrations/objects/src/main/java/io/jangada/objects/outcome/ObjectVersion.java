@@ -174,6 +174,11 @@ public final class ObjectVersion implements StateSnapshot {
     }
 
     @Override
+    public boolean isFrozen() {
+        return true;
+    }
+
+    @Override
     public void writeTo(OutputStream target) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target));
         out.writeInt(ModeCheck.MAGIC);

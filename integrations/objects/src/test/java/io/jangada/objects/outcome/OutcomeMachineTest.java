@@ -49,6 +49,7 @@ final class OutcomeMachineTest {
     }
 
     private static byte[] bytesOf(StateSnapshot snapshot) throws IOException {
+        assertThat(snapshot.isFrozen()).isTrue();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         snapshot.writeTo(out);
         return out.toByteArray();

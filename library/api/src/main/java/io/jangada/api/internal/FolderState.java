@@ -115,6 +115,11 @@ public final class FolderState implements StateSnapshot {
     }
 
     @Override
+    public boolean isFrozen() {
+        return true;
+    }
+
+    @Override
     public List<StateFile> files() throws IOException {
         for (FileStamp stamp : stamps) {
             stamp.requireUnchanged();

@@ -63,6 +63,15 @@ public record SnapshotCalls(Path home, boolean shares) {
         }
     }
 
+    /** Calls {@link StateSnapshot#isFrozen}. An exception counts as false, which is safe for every snapshot. */
+    public static boolean isFrozen(StateSnapshot state) {
+        try {
+            return state.isFrozen();
+        } catch (Throwable e) {
+            return false;
+        }
+    }
+
     /** Passes a snapshot of the store to the state machine. Returns the first four bytes of a stream, or else 0. */
     public static int restore(StateMachine<?> machine, SnapshotStore store, SnapshotMeta at) throws IOException {
         if (at.inFiles()) {

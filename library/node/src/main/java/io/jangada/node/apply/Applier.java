@@ -86,8 +86,7 @@ public final class Applier<R> extends SignalledWorker {
         this.stages = new CommandStages(parts.meters());
         this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, stages);
         this.restorer = new StateRestorer(stateMachine, ports, calls, trigger);
-        this.machine =
-                new MachineCalls<>(stateMachine, calls, requests, restorer, skips, sessions, trigger, writer.batches());
+        this.machine = new MachineCalls<>(stateMachine, calls, requests, restorer, skips, sessions, trigger);
         this.cursor = new ApplyCursor<>(
                 machine, restorer, skips, sessions, trigger, requests, calls, inbox, entryBytes, parts, start);
         SnapshotMeta restore = start.restore();

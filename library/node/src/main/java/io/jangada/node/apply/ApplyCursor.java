@@ -6,7 +6,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.compare.LocalDigests;
-import io.jangada.node.disk.AppliedBatches;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.disk.UnreadableEntryException;
 import io.jangada.node.memory.GroupMemory;
@@ -48,7 +47,6 @@ final class ApplyCursor<R> {
     private final Stores ports;
     private final LocalDigests digests;
     private final SnapshotWorker writer;
-    private final AppliedBatches batches;
     private final ApplyTimer timer;
     private final Deque<ApplyQueue.Commit<R>> commits = new ArrayDeque<>(1);
     /** The counter of the applier for the entries in memory. */
@@ -88,7 +86,6 @@ final class ApplyCursor<R> {
         this.ports = parts.stores();
         this.digests = parts.digests();
         this.writer = parts.writer();
-        this.batches = writer.batches();
         this.timer = new ApplyTimer(parts.meters());
         this.lastIndex = start.stateMachineIndex();
         this.appliedIndex = lastIndex;
@@ -274,7 +271,7 @@ final class ApplyCursor<R> {
         failReplaced();
         if (!skips.isOpen() && digests.applied(entry)) {
             endBatch();
-            digests.take(entry, calls);
+            digests.take(entry, calls, writer::isAbandoned);
             writer.wake();
         } else if (lastIndex - appliedIndex >= BATCH_ENTRIES
                 || batchBytes >= BATCH_BYTES
@@ -316,21 +313,33 @@ final class ApplyCursor<R> {
             timer.batchEnded(lastIndex - appliedIndex, lastIndex);
             appliedIndex = lastIndex;
         }
-        batches.end();
         requests.deliverResults();
         if (mode.runsReads()) {
             digests.probe(calls);
             requests.runReads(appliedIndex);
         }
         if (mode.takesSnapshots()) {
-            calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
+            takeSnapshotIfDue();
+        }
+        return mode;
+    }
+
+    private void takeSnapshotIfDue() {
+        boolean live;
+        calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
+        try {
+            live = trigger.batchEnded(appliedIndex, ports.clock());
+        } finally {
+            calls.end();
+        }
+        if (live) {
+            calls.begin(UserCalls.LIVE_STATE);
             try {
-                trigger.batchEnded(appliedIndex, ports.clock());
+                writer.writeLive();
             } finally {
                 calls.end();
             }
         }
-        return mode;
     }
 
     private void restore(SnapshotMeta snapshot) throws IOException {

@@ -110,6 +110,17 @@ public final class CallWatchdog {
         if (call.what().equals(UserCalls.RESTORE)) {
             return; // Restoring a large state takes long.
         }
+        if (call.what().equals(UserCalls.LIVE_STATE)) {
+            LOG.warn(
+                    inGroup("node {}: commands and reads have waited {} s for {}. To let them continue, return a copy"
+                            + " of the state whose isFrozen() is true. Stack of thread {}:{}"),
+                    self,
+                    TimeUnit.NANOSECONDS.toSeconds(durationNanos),
+                    call.what(),
+                    call.thread().getName(),
+                    stackOf(call.thread()));
+            return;
+        }
         LOG.warn(
                 inGroup("node {}: {} has not returned for {} s. Until it returns, {}. User code must not"
                         + " wait there, least of all for this node; move the waiting to another thread."

@@ -15,7 +15,6 @@ import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.node.disk.AppliedBatches;
 import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,7 +46,6 @@ final class MachineCalls<R> {
     private final EntrySkips skips;
     private final SessionChecks sessions;
     private final SnapshotTrigger trigger;
-    private final AppliedBatches batches;
     private @Nullable String failedCall;
     /** The latest command of the current batch, and the number of its commands. */
     private @Nullable Entry lastCommand;
@@ -63,11 +61,9 @@ final class MachineCalls<R> {
             StateRestorer restorer,
             EntrySkips skips,
             SessionChecks sessions,
-            SnapshotTrigger trigger,
-            AppliedBatches batches) {
+            SnapshotTrigger trigger) {
         this.sessions = sessions;
         this.trigger = trigger;
-        this.batches = batches;
         this.skips = skips;
         this.restorer = restorer;
         this.stateMachine = stateMachine;
@@ -131,11 +127,6 @@ final class MachineCalls<R> {
     void apply(Entry entry) throws IOException {
         if (isWitness() || skips.apply(entry)) {
             return;
-        }
-        if (entry.type() == EntryType.COMMAND
-                || entry.type() == EntryType.RESTORE
-                || entry.epochMillis().isPresent()) {
-            batches.begin();
         }
         if (entry.type() == EntryType.COMMAND) {
             lastCommand = entry;
@@ -297,7 +288,6 @@ final class MachineCalls<R> {
     void restore(SnapshotMeta snapshot) throws IOException {
         int magic = 0;
         if (!isWitness()) {
-            batches.begin();
             SessionListener.Current.set(sessions);
             try {
                 magic = restorer.restore(snapshot);

@@ -51,7 +51,7 @@ final class OverdueSnapshot {
         meters.each(listener -> listener.snapshotOverdue(entries));
         long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNanos - begunAtNanos);
         Thread thread = writer.thread();
-        if (writer.isBusy() && seconds >= warningSeconds && thread != null) {
+        if (seconds >= warningSeconds && thread != null) {
             warningSeconds = 3 * seconds;
             LOG.warn(
                     inGroup("a snapshot has not finished for {} s, and the log has grown by {} entries. Unless the"

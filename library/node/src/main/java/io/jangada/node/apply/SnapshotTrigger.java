@@ -64,8 +64,6 @@ final class SnapshotTrigger {
     private long compactTo;
 
     private volatile boolean shrinks;
-    /** The {@code largeBefore} of a snapshot that must be taken again; -1 if there is none. */
-    private volatile long repeated = -1;
 
     SnapshotTrigger(
             StateMachine<?> stateMachine,
@@ -95,16 +93,12 @@ final class SnapshotTrigger {
         setPolicy(policy);
     }
 
-    private void enqueue(RequestFuture<SnapshotMeta> request) {
-        if (!requests.offer(request, MAX_REQUESTS)) {
-            request.fail(RequestErrors.overloaded());
-        }
-    }
-
     /** Requests a snapshot. All requests that arrive before it is begun share it. Thread-safe. */
     CompletableFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
         RequestFuture<SnapshotMeta> future = new RequestFuture<>(callbacks, null);
-        enqueue(future);
+        if (!requests.offer(future, MAX_REQUESTS)) {
+            future.fail(RequestErrors.overloaded());
+        }
         wake.run();
         return future;
     }
@@ -208,20 +202,23 @@ final class SnapshotTrigger {
         return schedule.deadlineNanos();
     }
 
-    /** Takes a snapshot if one is due or requested. The state is that after the entry {@code appliedIndex}. */
-    void batchEnded(long appliedIndex, Clock clock) {
+    /**
+     * Takes a snapshot if one is due or requested. The state is that after the entry {@code appliedIndex}.
+     *
+     * @return true if the caller must call {@link SnapshotWorker#writeLive} before the state machine's next call
+     */
+    boolean batchEnded(long appliedIndex, Clock clock) {
         if (shrinks && !(stateMachine instanceof Witness)) {
             shrinks = false;
             writer.releaseEntries();
             compactTo = schedule.isWorthwhile(store) ? index : compactTo;
         }
-        boolean due = (schedule.check(index, clock, store) || compactTo > 0 || repeated >= 0) && term > 0;
+        boolean due = (schedule.check(index, clock, store) || compactTo > 0) && term > 0;
         if (appliedIndex < index || writer.isBusy() || (!due && requests.isEmpty())) {
-            return;
+            return false;
         }
         List<RequestFuture<SnapshotMeta>> waiting = takeRequests();
-        long largeBefore = Math.max(tail.largeBefore(), Math.max(compactTo, repeated));
-        repeated = -1;
+        long largeBefore = Math.max(tail.largeBefore(), compactTo);
         compactTo = 0;
         Optional<SnapshotMeta> newest = store.newest();
         if (stateMachine instanceof Witness) {
@@ -241,11 +238,12 @@ final class SnapshotTrigger {
         } else if (skips.mayBeSkipped(index)) {
             fail(waiting, "the group may skip a command that this node has applied; retry later", null);
         } else {
-            begin(waiting, largeBefore);
+            return begin(waiting, largeBefore);
         }
+        return false;
     }
 
-    private void begin(List<RequestFuture<SnapshotMeta>> waiting, long largeBefore) {
+    private boolean begin(List<RequestFuture<SnapshotMeta>> waiting, long largeBefore) {
         // The count restarts with the attempt, so that the policy does not repeat a failed snapshot at once.
         schedule.restart(index);
         overdue.begun(index);
@@ -254,14 +252,11 @@ final class SnapshotTrigger {
         try {
             Optional<StateSnapshot> state = SnapshotCalls.snapshot(stateMachine, store);
             if (state.isPresent()) {
-                Runnable repeat = () -> {
-                    repeated = largeBefore;
-                    waiting.forEach(this::enqueue);
-                };
                 StateSnapshot guarded = writer.guard(state.get(), shares);
+                boolean frozen = guarded.isFrozen();
                 writer.write(
-                        new SnapshotWorker.Job(index, term, membership, guarded, largeBefore, waiting, repeat, wake));
-                return;
+                        new SnapshotWorker.Job(index, term, membership, guarded, frozen, largeBefore, waiting, wake));
+                return !frozen;
             }
         } catch (Throwable e) {
             why = "StateMachine.snapshot threw an exception: " + e;
@@ -272,6 +267,7 @@ final class SnapshotTrigger {
         if (cause instanceof UncheckedIOException failure && failure.getCause() instanceof DamagedStateException) {
             throw failure;
         }
+        return false;
     }
 
     private static void fail(List<RequestFuture<SnapshotMeta>> waiting, String why, @Nullable Throwable cause) {

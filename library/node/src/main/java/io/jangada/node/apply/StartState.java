@@ -107,8 +107,7 @@ public record StartState(
         if (held.isEmpty()) {
             return Optional.empty();
         }
-        try (StateSnapshot state =
-                new GuardedState(held.get(), machine.sharesSnapshotFiles(), () -> false, () -> true)) {
+        try (StateSnapshot state = new GuardedState(held.get(), machine.sharesSnapshotFiles(), () -> false)) {
             SnapshotMeta taken = store.take(lastApplied, termAt(log, lastApplied), membership, state);
             LOG.warn(
                     inGroup("the snapshot before the log is damaged. A new one of entry {} was taken"

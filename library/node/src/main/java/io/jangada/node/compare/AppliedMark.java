@@ -3,6 +3,7 @@ package io.jangada.node.compare;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.message.StateNotice.Kind;
 import java.io.BufferedOutputStream;
@@ -55,6 +56,11 @@ final class AppliedMark {
 
     long costNanos() {
         return costNanos;
+    }
+
+    /** Returns whether commands may run before {@link #compute}. */
+    boolean isFrozen() {
+        return state == null || SnapshotCalls.isFrozen(state);
     }
 
     /** Cancels the digest, because a later mark has arrived. */

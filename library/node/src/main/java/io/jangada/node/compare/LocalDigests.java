@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The digests of this node. The applier takes the state at each mark, the snapshot worker reads it, and the loop gets
- * the result.
+ * the result. If the state is not frozen, the applier reads it.
  */
 public final class LocalDigests {
     private record Unreadable(Throwable cause) implements StateSnapshot {
@@ -154,7 +154,7 @@ public final class LocalDigests {
      * Takes the state after the batch that ends with this mark, and cancels the previous digest. The caller then wakes
      * the snapshot worker.
      */
-    public void take(Entry entry, UserCalls calls) {
+    public void take(Entry entry, UserCalls calls, BooleanSupplier abandoned) {
         AppliedMark previous = latest;
         if (previous != null) {
             previous.supersede();
@@ -163,7 +163,18 @@ public final class LocalDigests {
                 entry.index(), entry.markId().orElseThrow(), stateOf(calls).orElse(null));
         changed = false;
         latest = next;
-        discard(waiting.getAndSet(next));
+        discard(waiting.getAndSet(null));
+        wakeLoop.run();
+        calls.begin(UserCalls.LIVE_STATE);
+        try {
+            if (next.isFrozen()) {
+                waiting.set(next);
+            } else {
+                next.compute(clock, abandoned);
+            }
+        } finally {
+            calls.end();
+        }
         wakeLoop.run();
     }
 

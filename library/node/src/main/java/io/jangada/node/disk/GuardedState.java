@@ -23,7 +23,6 @@ public final class GuardedState implements StateSnapshot {
     private final StateSnapshot state;
     private final boolean shares;
     private final BooleanSupplier abandoned;
-    private final BooleanSupplier permitsCopy;
     private @Nullable List<GuardedFile> listed;
 
     /**
@@ -31,13 +30,11 @@ public final class GuardedState implements StateSnapshot {
      *
      * @param shares whether the store may link the files. Otherwise they have no path, so the store copies them
      * @param abandoned true if the node is being closed, which must not wait for a large state
-     * @param permitsCopy see {@link LiveFileCheck}. If it is false, {@link #files} fails and can be called again
      */
-    public GuardedState(StateSnapshot state, boolean shares, BooleanSupplier abandoned, BooleanSupplier permitsCopy) {
+    public GuardedState(StateSnapshot state, boolean shares, BooleanSupplier abandoned) {
         this.state = state;
         this.shares = shares;
         this.abandoned = abandoned;
-        this.permitsCopy = permitsCopy;
     }
 
     /** Names the method of the state that has thrown its cause. */
@@ -56,19 +53,21 @@ public final class GuardedState implements StateSnapshot {
     }
 
     @Override
+    public boolean isFrozen() {
+        return SnapshotCalls.isFrozen(state);
+    }
+
+    @Override
     public List<StateFile> files() throws IOException {
         requireNotAbandoned();
-        List<GuardedFile> files = listed == null ? list() : listed;
+        List<GuardedFile> files = list();
         listed = files;
-        if (copiesOwnFiles() && !permitsCopy.getAsBoolean()) {
-            throw new IOException("the node checks the files, and then passes this state again");
-        }
         return List.copyOf(files);
     }
 
     /** Returns whether the store has asked for files of the state machine that it may not link. */
     boolean copiesOwnFiles() {
-        return listed != null && listed.stream().anyMatch(GuardedFile::mayBeLive);
+        return listed != null && listed.stream().anyMatch(GuardedFile::isOwnFile);
     }
 
     private List<GuardedFile> list() {
@@ -141,7 +140,7 @@ public final class GuardedState implements StateSnapshot {
 
     private record GuardedFile(
             GuardedState owner, StateFile file, @Nullable FileStamp stamp) implements StateFile {
-        boolean mayBeLive() {
+        boolean isOwnFile() {
             Path folder = stamp == null ? null : stamp.file().toAbsolutePath().getParent();
             return folder != null && !SnapshotCalls.isWorkFolder(String.valueOf(folder.getFileName()));
         }

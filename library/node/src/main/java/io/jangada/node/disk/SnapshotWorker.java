@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes snapshots to the store, one at a time, while the node keeps working. If a snapshot fails, the node continues:
  * the log still has all entries. Between snapshots, it computes the digests of the state.
+ *
+ * <p>The applier itself writes a state that is not frozen ({@link #writeLive}), so no command can run meanwhile, and the
+ * pause never includes a wait for the snapshot threads of a host. This worker then only reports the outcome.
  */
 public final class SnapshotWorker extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
@@ -36,7 +39,7 @@ public final class SnapshotWorker extends SignalledWorker {
     /**
      * A state to write, and the requests that wait for the snapshot. The callbacks run on this worker's thread.
      *
-     * @param repeat runs if the snapshot must be taken again
+     * @param frozen see {@link StateSnapshot#isFrozen}
      * @param finished runs when the next job can begin
      */
     public record Job(
@@ -44,25 +47,25 @@ public final class SnapshotWorker extends SignalledWorker {
             long term,
             MembershipAt membership,
             StateSnapshot state,
+            boolean frozen,
             long largeBefore,
             List<RequestFuture<SnapshotMeta>> requests,
-            Runnable repeat,
             Runnable finished) {}
 
     private final LocalDigests digests;
-    private final AppliedBatches batches = new AppliedBatches();
     private final SnapshotStore store;
     private final Inbox<?> inbox;
     private final Observers observers;
     private final Meters meters;
     private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
+    /** Reports the outcome of the job that the applier has written. */
+    private final AtomicReference<@Nullable Runnable> liveOutcome = new AtomicReference<>();
     /** The newest snapshot that the core has got from this worker or at its start. */
     private volatile @Nullable SnapshotMeta reported;
 
     private volatile @Nullable Thread thread;
     private volatile boolean abandoned;
     private volatile boolean copiesReported;
-    private volatile LiveFileCheck check = new LiveFileCheck(batches);
 
     public SnapshotWorker(
             SnapshotStore store,
@@ -80,11 +83,6 @@ public final class SnapshotWorker extends SignalledWorker {
         this.meters = meters;
     }
 
-    /** Returns the progress that the applier reports to this worker. */
-    public AppliedBatches batches() {
-        return batches;
-    }
-
     /** Lets the log remove the trailing entries of the newest snapshot. Thread-safe. */
     public void releaseEntries() {
         SnapshotMeta newest = reported;
@@ -100,7 +98,18 @@ public final class SnapshotWorker extends SignalledWorker {
     /** Begins a job. Called by the thread that applies commands, while this worker is not busy. */
     public void write(Job next) {
         job.set(next);
-        wake();
+        if (next.frozen()) {
+            wake();
+        }
+    }
+
+    /** Writes and closes the state of the job that has just begun, if it is not frozen. Only for the applier. */
+    public void writeLive() {
+        Job current = job.get();
+        if (current != null) {
+            liveOutcome.set(take(current));
+            wake();
+        }
     }
 
     /** Makes the current job fail at the next byte, because the node is being closed. Thread-safe. */
@@ -108,40 +117,35 @@ public final class SnapshotWorker extends SignalledWorker {
         abandoned = true;
     }
 
+    /** Thread-safe. */
+    public boolean isAbandoned() {
+        return abandoned;
+    }
+
     @Override
     public long runOnce(long nowNanos) {
         thread = Thread.currentThread();
         Job current = job.get();
-        boolean waits = current != null && !advance(current, nowNanos);
-        if (current != null && !waits) {
-            job.set(null);
-            current.finished().run();
+        if (current != null) {
+            Runnable outcome = current.frozen() ? take(current) : liveOutcome.getAndSet(null);
+            if (outcome != null) {
+                outcome.run();
+                job.set(null);
+                current.finished().run();
+            }
         }
         digests.compute(() -> abandoned);
-        return waits ? nowNanos + LiveFileCheck.PAUSE_NANOS : Long.MAX_VALUE;
+        return Long.MAX_VALUE;
     }
 
-    /** Returns whether the job has ended. */
-    private boolean advance(Job current, long nowNanos) {
-        if (check.advance(nowNanos) == LiveFileCheck.Step.REPEAT && !abandoned) {
-            discard(current);
-            current.repeat().run();
-        } else if (!check.waits()) {
-            take(current);
-        }
-        return !check.waits();
-    }
-
-    private void take(Job current) {
+    /** Stores and closes the state. Returns the action that reports the outcome, which runs callbacks of the user. */
+    private Runnable take(Job current) {
         long startNanos = System.nanoTime();
         try {
             SnapshotMeta taken;
             try {
                 taken = store.take(current.index(), current.term(), current.membership(), current.state());
             } catch (Throwable e) {
-                if (check.waits()) {
-                    return;
-                }
                 discard(current);
                 throw e;
             }
@@ -149,25 +153,37 @@ public final class SnapshotWorker extends SignalledWorker {
             inbox.event(new Event.SnapshotTaken(taken, current.largeBefore()));
             reported = taken;
             current.state().close();
+            long nanos = System.nanoTime() - startNanos;
+            return () -> succeeded(current, taken, nanos);
+        } catch (Throwable e) {
+            return () -> failed(current, e);
+        }
+    }
+
+    private void succeeded(Job current, SnapshotMeta taken, long nanos) {
+        try {
             LOG.info(inGroup("took a snapshot at index {} of {} bytes"), taken.index(), taken.sizeBytes());
             if (!copiesReported && current.state() instanceof GuardedState state && state.copiesOwnFiles()) {
                 copiesReported = true;
                 LOG.info(inGroup("snapshots copy the files of the state machine, which takes time and disk space."
                         + " If it never writes to these files, return true from sharesSnapshotFiles() for hard links"));
             }
-            long nanos = System.nanoTime() - startNanos;
             observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
             meters.each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));
             current.requests().forEach(future -> future.succeed(taken));
         } catch (Throwable e) {
-            if (abandoned) {
-                LOG.info(inGroup("stopped the snapshot at index {}: {}"), current.index(), e.getMessage());
-            } else {
-                reportFailure(current.index(), String.valueOf(e), e);
-            }
-            Throwable cause = e instanceof GuardedState.CallFailedException ? e.getCause() : e;
-            fail(current, new SnapshotFailedException("the snapshot could not be written: " + e.getMessage(), cause));
+            failed(current, e);
         }
+    }
+
+    private void failed(Job current, Throwable e) {
+        if (abandoned) {
+            LOG.info(inGroup("stopped the snapshot at index {}: {}"), current.index(), e.getMessage());
+        } else {
+            reportFailure(current.index(), String.valueOf(e), e);
+        }
+        Throwable cause = e instanceof GuardedState.CallFailedException ? e.getCause() : e;
+        fail(current, new SnapshotFailedException("the snapshot could not be written: " + e.getMessage(), cause));
     }
 
     private static void fail(Job job, RaftException why) {
@@ -182,13 +198,15 @@ public final class SnapshotWorker extends SignalledWorker {
         }
     }
 
-    /** Fails a job that was not begun and closes its state. Called after the worker's thread has ended. */
+    /** Fails an unfinished job and closes its state. Called when no thread can write that state. */
     public void failAll(Supplier<RaftException> why) {
         digests.compute(() -> true);
         Job left = job.getAndSet(null);
         if (left != null) {
             fail(left, why.get());
-            discard(left);
+            if (liveOutcome.getAndSet(null) == null) {
+                discard(left);
+            }
         }
     }
 
@@ -202,8 +220,7 @@ public final class SnapshotWorker extends SignalledWorker {
 
     /** Returns a state for the next {@link Job}. */
     public StateSnapshot guard(StateSnapshot state, boolean shares) {
-        check = new LiveFileCheck(batches);
-        return new GuardedState(state, shares, () -> abandoned, check::permitsCopy);
+        return new GuardedState(state, shares, () -> abandoned);
     }
 
     /** Logs, publishes and counts a failed snapshot. Thread-safe. */
@@ -217,8 +234,9 @@ public final class SnapshotWorker extends SignalledWorker {
         meters.each(MetricsListener::snapshotFailed);
     }
 
-    /** Returns the thread of the latest step, or null before the first. Thread-safe. */
+    /** Returns the thread of the latest step, or null unless this worker has a state to write. Thread-safe. */
     public @Nullable Thread thread() {
-        return thread;
+        Job current = job.get();
+        return current != null && current.frozen() ? thread : null;
     }
 }

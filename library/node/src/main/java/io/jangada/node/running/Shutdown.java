@@ -6,6 +6,7 @@ import io.jangada.api.internal.GroupScope;
 import io.jangada.node.Worker;
 import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.thread.Rounds;
+import io.jangada.node.thread.UserCalls;
 import io.jangada.node.thread.WorkerRunner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,7 +115,12 @@ final class Shutdown<R> {
         boolean inUserCode = false;
         if (worker == parts.applier()) {
             parts.applier().calls().abandon();
-            inUserCode = parts.applier().calls().borrow(call -> report(call.what(), call.thread()));
+            inUserCode = parts.applier().calls().borrow(call -> {
+                if (call.what().equals(UserCalls.LIVE_STATE)) {
+                    usersOfPorts.add(() -> !runner.awaitEnd(1));
+                }
+                report(call.what(), call.thread());
+            });
         }
         if (!inUserCode) {
             usersOfPorts.add(() -> !runner.awaitEnd(1));

@@ -21,6 +21,9 @@ public final class UserCalls {
     /** The name of the call that replaces the whole state, which is expected to take long. */
     public static final String RESTORE = "StateMachine.restore";
 
+    /** The name of the call that reads a state that is not frozen, for a digest or into the snapshot store. */
+    public static final String LIVE_STATE = "the read of a StateSnapshot that is not frozen";
+
     private static final int OUTSIDE = 0;
     private static final int INSIDE = 1;
     private static final int BORROWED = 2;

@@ -69,6 +69,11 @@ final class KvStore implements StateMachine<String> {
 
     private record Copy(TreeMap<String, String> texts) implements StateSnapshot {
         @Override
+        public boolean isFrozen() {
+            return true;
+        }
+
+        @Override
         public void writeTo(OutputStream out) throws IOException {
             DataOutputStream target = new DataOutputStream(out);
             target.writeInt(texts.size());

@@ -216,6 +216,11 @@ final class CheckedMachine<R, M extends StateMachine<R>> implements BatchingStat
         }
 
         @Override
+        public boolean isFrozen() {
+            return other.isFrozen() && own.isFrozen();
+        }
+
+        @Override
         public List<StateFile> files() throws IOException {
             List<StateFile> files = new ArrayList<>(ledger.watch(what, own::files));
             if (!files.isEmpty()) {

@@ -146,6 +146,11 @@ class CarelessMachine implements StateMachine<String> {
         }
 
         @Override
+        public boolean isFrozen() {
+            return !run.has(Mistake.LIVE_FILE);
+        }
+
+        @Override
         public List<StateFile> files() throws IOException {
             if (!run.usesFiles()) {
                 return List.of();

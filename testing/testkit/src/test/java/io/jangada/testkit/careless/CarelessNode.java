@@ -275,8 +275,7 @@ final class CarelessNode extends VirtualNode {
         if (node != null) {
             node.takeSnapshot()
                     .whenComplete((taken, failure) -> run.checks.require(
-                            run.has(Mistake.LIVE_FILE)
-                                    || !String.valueOf(failure).contains("has changed"),
+                            !String.valueOf(failure).contains("has changed"),
                             "OwnSnapshot",
                             "the node has not copied a file: " + failure));
         }

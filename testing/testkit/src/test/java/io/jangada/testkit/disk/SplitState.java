@@ -51,6 +51,11 @@ final class SplitState implements StateSnapshot {
     }
 
     @Override
+    public boolean isFrozen() {
+        return true;
+    }
+
+    @Override
     public List<StateFile> files() {
         List<StateFile> files = new ArrayList<>();
         for (int from = 0; inFiles && (from < content.length || files.isEmpty()); ) {

@@ -136,6 +136,7 @@ public record KnownBug(String name, String description, Map<String, String> note
             case "three" -> plan.nodes() >= 3;
             case "even" -> plan.nodes() % 2 == 0;
             case "compared" -> SimStateMachine.isCompared(new SimRandom(seed));
+            case "live" -> SimStateMachine.isLive(new SimRandom(seed));
             case "spares" -> plan.operations().spares() > 0;
             default -> plan.has(Activity.valueOf(need));
         };

@@ -98,6 +98,11 @@ final class KvStateMachine implements StateMachine<Long> {
     private record Both(StateSnapshot simulated, StateSnapshot store) implements StateSnapshot {
 
         @Override
+        public boolean isFrozen() {
+            return simulated.isFrozen() && store.isFrozen();
+        }
+
+        @Override
         public List<StateFile> files() throws IOException {
             List<StateFile> files = new ArrayList<>(simulated.files());
             if (!files.isEmpty()) {

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,8 @@ public sealed class SimStateMachine implements StateMachine<Long> {
     private final int ballastBytes;
     /** True if snapshots have no files, so that a receiver cannot skip the ballast. */
     private final boolean alwaysWhole;
+
+    private final boolean live;
 
     private final TreeMap<Integer, Long> registers = new TreeMap<>();
     private final TimerState timers;
@@ -78,6 +81,7 @@ public sealed class SimStateMachine implements StateMachine<Long> {
         this.checks = world.checks();
         this.ballastBytes = world.plan().operations().ballastBytes();
         this.alwaysWhole = world.plan().has(Activity.SLOW_SNAPSHOTS);
+        this.live = isLive(world.chance());
     }
 
     /** Returns the state machine for the next process of this node. It shares only the storage with this one. */
@@ -195,8 +199,12 @@ public sealed class SimStateMachine implements StateMachine<Long> {
 
     @Override
     public Optional<StateSnapshot> snapshot() {
-        return Optional.of(
-                new Held(encode(false), ballastBytes, !alwaysWhole && lastIndex % 2 == 0, lastIndex % 8 == 0));
+        return Optional.of(new Held(() -> encode(false), !alwaysWhole && lastIndex % 2 == 0, lastIndex % 8 == 0));
+    }
+
+    /** Returns whether the snapshots of this simulation are not frozen, and read the live state. */
+    public static boolean isLive(SimRandom ofSeed) {
+        return ofSeed.fork("live snapshots").chance(0.25);
     }
 
     /** Returns whether the state machines of this simulation supply digests. */
@@ -206,10 +214,9 @@ public sealed class SimStateMachine implements StateMachine<Long> {
 
     @Override
     public Optional<StateSnapshot> stateForDigest() {
-        String state = digestFormat() + " " + digest + " " + registers;
-        return isCompared(world.chance())
-                ? Optional.of(StateSnapshot.of(state.getBytes(StandardCharsets.UTF_8)))
-                : Optional.empty();
+        Supplier<byte[]> state =
+                () -> (digestFormat() + " " + digest + " " + registers).getBytes(StandardCharsets.UTF_8);
+        return isCompared(world.chance()) ? Optional.of(new Held(state, false, false)) : Optional.empty();
     }
 
     /** Each restart is an upgrade or a downgrade, and the highest version has another digest. */
@@ -224,33 +231,41 @@ public sealed class SimStateMachine implements StateMachine<Long> {
     }
 
     /** A snapshot that has one stream or two files. The second file never changes. */
-    private static final class Held implements StateSnapshot {
-        private final byte[] bytes;
-        private final int ballastBytes;
+    private final class Held implements StateSnapshot {
+        private final Supplier<byte[]> content;
         private final boolean inFiles;
         private final boolean withDigests;
 
-        Held(byte[] bytes, int ballastBytes, boolean inFiles, boolean withDigests) {
-            this.bytes = bytes;
-            this.ballastBytes = ballastBytes;
+        Held(Supplier<byte[]> state, boolean inFiles, boolean withDigests) {
+            byte[] copy = live ? new byte[0] : state.get();
+            this.content = live ? state : () -> copy;
             this.inFiles = inFiles;
             this.withDigests = withDigests;
         }
 
         @Override
-        public List<StateFile> files() {
-            int state = bytes.length - ballastBytes;
-            return inFiles ? List.of(file("state", 0, state), file("ballast", state, bytes.length)) : List.of();
+        public boolean isFrozen() {
+            return !live;
         }
 
-        private StateFile file(String name, int from, int to) {
+        @Override
+        public List<StateFile> files() {
+            if (!inFiles) {
+                return List.of();
+            }
+            byte[] bytes = content.get();
+            int state = bytes.length - ballastBytes;
+            return List.of(file("state", bytes, 0, state), file("ballast", bytes, state, bytes.length));
+        }
+
+        private StateFile file(String name, byte[] bytes, int from, int to) {
             StateFile file = StateFile.of(name, Arrays.copyOfRange(bytes, from, to));
             return withDigests ? file : file.withoutDigest();
         }
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            out.write(bytes);
+            out.write(content.get());
         }
 
         @Override
