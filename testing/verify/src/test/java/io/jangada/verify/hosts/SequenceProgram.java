@@ -188,11 +188,6 @@ public final class SequenceProgram {
             bytes.asLongBuffer().put(last);
             return Optional.of(new StateSnapshot() {
                 @Override
-                public boolean isFrozen() {
-                    return true;
-                }
-
-                @Override
                 public void writeTo(OutputStream out) throws IOException {
                     out.write(ownStart);
                     out.write(bytes.array());
