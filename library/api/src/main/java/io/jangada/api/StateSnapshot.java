@@ -17,8 +17,8 @@ import java.util.List;
  *       the files that it lacks. {@code io.jangada.SnapshotFolder} creates them from a folder.
  * </ul>
  *
- * <p>The node reads and closes a snapshot on the thread of the state machine, before the next command or query. So these
- * methods may use the live state. To let commands continue meanwhile, see {@link #isFrozen}.
+ * <p>The node reads and closes a snapshot on the thread of the state machine, before the next command or query. So
+ * these methods may use the live state. To let commands continue meanwhile, see {@link #isFrozen}.
  *
  * <p>If a method throws an exception, the node logs it, continues without this snapshot, and takes another one later.
  */

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * Writes snapshots to the store, one at a time, while the node keeps working. If a snapshot fails, the node continues:
  * the log still has all entries. Between snapshots, it computes the digests of the state.
  *
- * <p>The applier itself writes a state that is not frozen ({@link #writeLive}), so no command can run meanwhile, and the
- * pause never includes a wait for the snapshot threads of a host. This worker then only reports the outcome.
+ * <p>The applier itself writes a state that is not frozen ({@link #writeLive}), so no command can run meanwhile, and
+ * the pause never includes a wait for the snapshot threads of a host. This worker then only reports the outcome.
  */
 public final class SnapshotWorker extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
