@@ -27,12 +27,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds and starts one {@link RaftHost}. Required are {@link #self} and {@link #directory}. Not thread-safe. */
 public final class HostBuilder {
+    private static final int SEGMENT_BYTES = 16 << 20;
+    private static final int SEGMENT_BYTES_IN_MEMORY = 1 << 20;
+
     private final PeerSettings endpoint = new PeerSettings();
     private final NodeSettings defaults = NodeSettings.forManyGroups();
-    private LogOptions logOptions = LogOptions.DEFAULT.withSegmentBytes(16 << 20);
+    private LogOptions logOptions = LogOptions.DEFAULT.withSegmentBytes(SEGMENT_BYTES);
 
     private WorkerPool.Sizes threads =
             new WorkerPool.Sizes(Math.max(2, Runtime.getRuntime().availableProcessors()), 8, 4);
+    private boolean setsThreads;
     /** 0 for the default. */
     private long memoryBytes;
 
@@ -79,7 +83,6 @@ public final class HostBuilder {
 
     /** Keeps the data of all groups in memory until the host is closed, for tests. */
     public HostBuilder inMemory() {
-        folder = null;
         inMemory = true;
         return this;
     }
@@ -191,12 +194,13 @@ public final class HostBuilder {
     /** Sets the numbers of threads. The defaults are one loop for each processor but at least 2, then 8 and 4. */
     public HostBuilder threads(WorkerPool.Sizes value) {
         threads = requireNonNull(value, "value");
+        setsThreads = true;
         return this;
     }
 
     /**
-     * Replaces the folder, the threads, the clock and the random numbers, for a simulator. {@link #directory},
-     * {@link #inMemory} and {@link #threads} then have no effect. The host closes the environment.
+     * Replaces the folder, the threads, the clock and the random numbers, for a simulator. It excludes
+     * {@link #directory}, {@link #inMemory} and {@link #threads}. The host closes the environment.
      */
     public HostBuilder environment(HostEnvironment value) {
         customEnvironment = requireNonNull(value, "value");
@@ -207,10 +211,11 @@ public final class HostBuilder {
      * Opens the folder and listens for other hosts. Starts no group, unless {@link #stateMachines} is set.
      *
      * @throws IOException if the folder or the address cannot be used. The message says why and what to do
-     * @throws IllegalStateException if a required setting is missing
+     * @throws IllegalStateException if a required setting is missing, or if a setting would have no effect
      */
     public RaftHost start() throws IOException {
         NodeId self = endpoint.self();
+        check(new Conflicts(null));
         long memory = checkedMemoryBytes();
         HostEnvironment environment = customEnvironment == null ? systemEnvironment(self) : customEnvironment;
         Resources opened = new Resources();
@@ -261,6 +266,21 @@ public final class HostBuilder {
         }
     }
 
+    private void check(Conflicts conflicts) {
+        endpoint.check(conflicts);
+        conflicts.exclusive(folder != null && inMemory, "directory()", "inMemory()");
+        boolean simulated = customEnvironment != null;
+        conflicts.disables(simulated && folder != null, "environment()", "directory()");
+        conflicts.disables(simulated && inMemory, "environment()", "inMemory()");
+        conflicts.disables(simulated && setsThreads, "environment()", "threads()");
+        conflicts.disables(
+                inMemory
+                        && logOptions.segmentBytes() > SEGMENT_BYTES_IN_MEMORY
+                        && logOptions.segmentBytes() != SEGMENT_BYTES,
+                "inMemory()",
+                "segmentBytes() above 1 MiB");
+    }
+
     /** Gives a quarter of the memory to the send queues of TCP. */
     private static SharedTransport.Parts sharedParts(
             long memory, Transport transport, SharedLog log, GroupCatalog catalog) {
@@ -288,7 +308,7 @@ public final class HostBuilder {
 
     private HostEnvironment systemEnvironment(NodeId self) {
         if (folder == null && !inMemory) {
-            throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
+            throw StoreSettings.missingFolder();
         }
         return new SystemEnvironment(folder, new ConcurrentHashMap<>(), WorkerPool.start("jangada-" + self, threads));
     }
@@ -296,7 +316,7 @@ public final class HostBuilder {
     private LogOptions logOptions(HostEnvironment environment) {
         boolean onDisk = customEnvironment == null && folder != null;
         return new LogOptions(
-                onDisk ? logOptions.segmentBytes() : Math.min(1 << 20, logOptions.segmentBytes()),
+                onDisk ? logOptions.segmentBytes() : Math.min(SEGMENT_BYTES_IN_MEMORY, logOptions.segmentBytes()),
                 logOptions.writeBufferBytes(),
                 logOptions.spareSegments(),
                 environment::newIncarnation,

@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts a new group from a backup. The identity of the group is derived from the backup, so members that have started
@@ -53,6 +52,7 @@ final class InitialState {
         opened.add(files);
         StoreSettings.Stores result = stores.open(owner, machine::lastApplied, files);
         boolean unused = isUnused(result, folder);
+        FolderOrigin origin = new FolderOrigin(folder, owner.group());
         if (unused && machine.lastApplied() == 0) {
             stores.beforeInitialState.run();
             if (deleteSnapshots(folder)) {
@@ -60,18 +60,19 @@ final class InitialState {
                 result = stores.open(owner, machine::lastApplied, files);
             }
             fill(backup, members, result.snapshots(), folder, machine);
+            origin.set(meta);
         } else if (!FirstIdentity.continues(identityIn(result.snapshots()), members.identity())) {
             // Release 0.6.0 converts each backup to index 1 and term 1, and a program can convert it at each start.
             SnapshotMeta atStart = new SnapshotMeta(1, 1, new MembershipAt(0, first), 0, meta.fingerprint());
             members = FirstIdentity.given(first, atStart, owner.group());
-            if (!FirstIdentity.continues(identityIn(result.snapshots()), members.identity())) {
+            if (origin.excludes(meta) || !FirstIdentity.continues(identityIn(result.snapshots()), members.identity())) {
                 throw new IOException("Cannot start from " + backup + ": "
                         + (unused
                                 ? "the state machine has data. Start it with empty storage"
                                 : folder.location() + " has a group that has started from another state or with other"
-                                        + " members. Use an unused group id or an empty folder"));
+                                        + " members. To keep the group, remove initialState. To use the backup, choose"
+                                        + " an unused group id or an empty folder"));
             }
-            warnOfNoEffect(backup);
         }
         settings.membership = members;
         return result;
@@ -149,11 +150,6 @@ final class InitialState {
             folder.sync();
         }
         return found;
-    }
-
-    static void warnOfNoEffect(Path backup) {
-        LoggerFactory.getLogger(Jangada.class)
-                .warn("the initial state {} has no effect, because the data folder has a group", backup);
     }
 
     static SnapshotMeta metaOf(Path backup) throws IOException {

@@ -12,6 +12,7 @@ import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.config.Limits;
+import io.jangada.core.config.Options;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.Membership;
@@ -156,7 +157,7 @@ public final class Jangada<R extends @Nullable Object> {
         return this;
     }
 
-    /** Adds a further address to listen on, as {@code host:port}. It has no effect on a custom {@link #transport}. */
+    /** Adds a further address to listen on, as {@code host:port}. It excludes a custom {@link #transport}. */
     public Jangada<R> alsoListen(String address) {
         requireNoHost("alsoListen");
         endpoint.alsoListen.add(PeerSettings.checked(address));
@@ -366,7 +367,7 @@ public final class Jangada<R extends @Nullable Object> {
 
     /**
      * Sets the largest difference between the speeds of two nodes' clocks, in percent. The default is 10, or the value
-     * of the host. It has an effect only with {@link #leaseReads}.
+     * of the host. It needs {@link #leaseReads}.
      *
      * <p>A lease is shorter than the shortest election timeout by this share. If the clocks differ by more, a lease
      * read can be stale. A higher value is always safe, but more reads then need a round of messages. Only the value of
@@ -375,7 +376,10 @@ public final class Jangada<R extends @Nullable Object> {
      * @throws IllegalArgumentException if the value is not from 0 to 50
      */
     public Jangada<R> clockDriftPercent(int percent) {
-        return checked(() -> settings.options = settings.options.withClockDriftPercent(percent));
+        return checked(() -> {
+            settings.options = settings.options.withClockDriftPercent(percent);
+            settings.setsClockDrift = percent != Options.DEFAULT.clockDriftPercent();
+        });
     }
 
     /**
@@ -446,10 +450,17 @@ public final class Jangada<R extends @Nullable Object> {
      * wait for a leader; requests do.
      *
      * @throws IOException if the folder or the address cannot be used. The message says why and what to do
-     * @throws IllegalStateException if a required setting is missing, or if neither the settings nor the data of an
-     *     earlier start name the members
+     * @throws IllegalStateException if a required setting is missing, if a setting would have no effect, or if neither
+     *     the settings nor the data of an earlier start name the members
      */
     public RaftNode<R> start() throws IOException {
+        Conflicts conflicts = new Conflicts(group);
+        stores.check(conflicts);
+        endpoint.check(conflicts);
+        conflicts.refuse(
+                settings.setsClockDrift && !settings.options.leaseReads(),
+                "Cannot use clockDriftPercent() without lease reads. Call leaseReads(true), or remove"
+                        + " clockDriftPercent()");
         if (settings.list != null) {
             if (stateMachine instanceof Witness || (stores.customLog != null && stores.customSnapshots != null)) {
                 throw new IllegalStateException(

@@ -4,6 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.FirstIdentity;
 import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
@@ -46,7 +47,7 @@ final class ListedStart {
         NodeId id = NodeId.of(Math.max(1, random >>> 1));
         Disk folder = stores.folder(new StoreOwner(endpoint.cluster, id, GroupId.FIRST));
         if (folder == null) {
-            throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
+            throw StoreSettings.missingFolder();
         } else if (folder.list().contains(FileNames.IDENTITY)) {
             id = FolderIdentity.load(folder).owner().node();
         }
@@ -84,8 +85,8 @@ final class ListedStart {
                         ? 0
                         : FirstIdentity.of(
                                 InitialState.metaOf(backup), site.owner().group(), List.of()));
-        if (backup != null) {
-            checkUnused(backup, ports);
+        if (list != null && folder != null) {
+            checkOrigin(backup, ports, new FolderOrigin(folder, site.owner().group()));
         }
         return new InstanceSetup(
                 shown,
@@ -103,25 +104,41 @@ final class ListedStart {
                 folder == null ? null : new MarkFiles(folder));
     }
 
-    /** Only a new group reads the backup. So a second attempt with another file must not seem to succeed. */
-    private static void checkUnused(Path backup, LocalNode.Ports ports) throws IOException {
-        SnapshotMeta stored = ports.snapshots().newest().orElse(null);
-        long lastIndex = ports.storage().recovered().lastIndex();
-        if (stored != null && stored.membership().index() == 0) {
+    /** Only a new group reads the backup. So a folder with data accepts only the one with which it began. */
+    private static void checkOrigin(@Nullable Path backup, LocalNode.Ports ports, FolderOrigin origin)
+            throws IOException {
+        SnapshotMeta stored =
+                ports.snapshots().newest().or(ports.snapshots()::damaged).orElse(null);
+        LogState log = ports.storage().recovered();
+        if (stored == null && log.lastIndex() == 0) {
+            origin.set(backup == null ? null : InitialState.metaOf(backup));
+        } else if (backup != null) {
             SnapshotMeta given = InitialState.metaOf(backup);
-            // A group at index 1 can come from a conversion that release 0.6.0 has written.
-            boolean raised = stored.index() > 1 && given.index() > Math.max(stored.index(), lastIndex);
-            if (raised || given.fingerprint() != stored.fingerprint()) {
-                throw new IOException("Cannot start from " + backup
-                        + ": the group in the data folder has started from another backup. To start again,"
-                        + " stop all instances and move their data folders away. To keep the group, omit"
-                        + " initialState");
-            } else if (given.index() != stored.index() || given.term() != stored.term()) {
-                InitialState.warnOfNoEffect(backup);
+            if (origin.isRecorded() ? origin.excludes(given) : beganWithout(given, stored, log)) {
+                throw new IOException("Cannot start from " + backup + ": " + origin.folder().location()
+                        + " has a group, and has started from another backup or from none. To keep the group, remove"
+                        + " initialState. To use the backup, stop all instances and move their data folders away");
+            } else if (!origin.isRecorded()) {
+                origin.set(given);
             }
-        } else if (stored != null || lastIndex > 0) {
-            InitialState.warnOfNoEffect(backup);
         }
+    }
+
+    /** Returns whether the data of a folder without a recorded origin proves that it began without this backup. */
+    private static boolean beganWithout(SnapshotMeta given, @Nullable SnapshotMeta stored, LogState log) {
+        if (log.firstIndex() == 1 && log.lastIndex() > 0) {
+            return true;
+        } else if (stored == null) {
+            return false;
+        } else if (stored.membership().index() == 0) {
+            // A group at index 1 can come from a conversion that release 0.6.0 has written.
+            return given.fingerprint() != stored.fingerprint()
+                    || (stored.index() > 1 && given.index() > stored.index());
+        }
+        // A group is older than its own backups.
+        long source = given.membership().membership().identity();
+        return source != 0
+                && FirstIdentity.continues(stored.membership().membership().identity(), source);
     }
 
     /** A member with several addresses can report any of them as its own. */

@@ -29,6 +29,10 @@ final class NodeSettings {
     MemberList list;
 
     boolean moved;
+
+    /** Whether the node has a clock drift of its own, and not that of its host. */
+    boolean setsClockDrift;
+
     Timing timing = Timing.DEFAULT;
     Limits limits = Limits.DEFAULT;
     Options options = Options.DEFAULT;

@@ -45,6 +45,7 @@ final class PeerSettings {
     private String address = "";
     private TransportFactory factory = this::openTcp;
     private boolean custom;
+    private boolean local;
 
     /** The list of members, if there is one. The start then waits until the name of this node leads to it. */
     @Nullable
@@ -73,7 +74,7 @@ final class PeerSettings {
 
     void use(LocalNetwork network) {
         factory = config -> network.connect(config.self(), config.incarnation(), normalized(address));
-        custom = false;
+        local = true;
     }
 
     void use(TransportFactory transport) {
@@ -86,12 +87,21 @@ final class PeerSettings {
         return custom;
     }
 
+    /** Fails if a setting would have no effect. */
+    void check(Conflicts conflicts) {
+        conflicts.exclusive(local && custom, "network()", "transport()");
+        conflicts.disables(local && tls != null, "network()", "tls()");
+        conflicts.disables(local && listen != null, "network()", "listen()");
+        conflicts.disables(
+                (local || custom) && !alsoListen.isEmpty(), local ? "network()" : "transport()", "alsoListen()");
+        conflicts.refuse(
+                custom && tls != null,
+                "Cannot combine tls() with transport(): a custom transport opens its own connections. Configure TLS in"
+                        + " that transport, and remove tls()");
+    }
+
     /** Opens a transport with the addresses and the limits of these settings. */
     Transport open(NodeSettings settings, long incarnation) throws IOException {
-        if (custom && tls != null) {
-            throw new IllegalStateException("Cannot combine tls() with transport(): a custom transport opens its own"
-                    + " connections. Configure TLS in that transport");
-        }
         Map<NodeId, InetSocketAddress> peers = new HashMap<>();
         settings.addresses.forEach((node, text) -> peers.put(node, parse(text)));
         InetSocketAddress reached = parse(address);

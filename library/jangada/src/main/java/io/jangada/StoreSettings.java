@@ -44,6 +44,8 @@ final class StoreSettings {
     StoreFactory<Disk> disk;
 
     private @Nullable HostStores host;
+    private boolean onDisk;
+    private boolean inMemory;
 
     interface Step {
         void run() throws IOException;
@@ -60,11 +62,31 @@ final class StoreSettings {
 
     void useFolder(Path path) {
         disk = owner -> RealDisk.open(path);
+        onDisk = true;
     }
 
     void useMemory() {
         disk = owner -> new MemoryDisk();
-        logOptions = IN_MEMORY;
+        logOptions = IN_MEMORY.withReserveBytes(logOptions.reserveBytes());
+        inMemory = true;
+    }
+
+    /** Fails if a setting would have no effect. */
+    void check(Conflicts conflicts) {
+        conflicts.exclusive(onDisk && inMemory, "directory()", "inMemory()");
+        conflicts.disables(
+                customLog != null && logOptions.reserveBytes() != LogOptions.DEFAULT.reserveBytes(),
+                "logStore()",
+                "diskReserve()");
+        conflicts.disables(
+                customSnapshots != null && !snapshotOptions.equals(SnapshotOptions.DEFAULT),
+                "snapshotStore()",
+                "retainedSnapshots()");
+    }
+
+    static IllegalStateException missingFolder() {
+        return new IllegalStateException(
+                "The data folder is missing. Set it with directory(path), or in Spring Boot with jangada.directory");
     }
 
     /** Returns the folder of the node; null if there is none. */
@@ -99,7 +121,7 @@ final class StoreSettings {
 
     private Storage openFolder(@Nullable Disk folder, StoreOwner owner, Resources opened) throws IOException {
         if (folder == null) {
-            throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
+            throw missingFolder();
         }
         Storage log = host != null
                 ? host.log().open(owner.group(), folder, logOptions.reserveBytes())

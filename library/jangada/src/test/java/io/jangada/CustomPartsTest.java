@@ -44,7 +44,6 @@ class CustomPartsTest {
     private static Jangada<String> builder() {
         return Jangada.builder(new Lines())
                 .self(NodeId.of(1), "127.0.0.1:0")
-                .network(new LocalNetwork())
                 .requestTimeout(Duration.ofMinutes(1));
     }
 

@@ -127,7 +127,7 @@ class RaftHostTest {
     @Test
     void aDrainedHostLeadsOnlyTheGroupsThatHaveNoOtherVoter() throws IOException {
         for (int id = 1; id <= 2; id++) {
-            startMember(rig.start(rig.host(id).inMemory()), 2, FIRST);
+            startMember(rig.start(rig.host(id)), 2, FIRST);
         }
         RaftNode<?> node = rig.latestHost(1).node(FIRST).orElseThrow();
         node.readBarrier().join();
@@ -185,7 +185,7 @@ class RaftHostTest {
 
     @Test
     void aBlockedGroupTimesOutAndDoesNotStopOthers() throws IOException {
-        RaftHost host = rig.start(builder().inMemory().threads(new WorkerPool.Sizes(1, 1, 1)));
+        RaftHost host = rig.start(builder().threads(new WorkerPool.Sizes(1, 1, 1)));
         RaftNode<String> blocked = host.group(FIRST, new Lines())
                 .requestTimeout(Duration.ofMillis(100))
                 .start();

@@ -70,7 +70,7 @@ final class ThrowingCallbacksTest {
 
     @Test
     void aFailureOfTheStateMachineEndsTheRequestForASnapshot() throws Exception {
-        try (RaftNode<String> node = alone(new Failing("snapshot")).inMemory().start()) {
+        try (RaftNode<String> node = alone(new Failing("snapshot")).start()) {
             node.propose(new byte[1]).get();
             assertThatThrownBy(node.takeSnapshot()::get).hasCauseInstanceOf(SnapshotFailedException.class);
         }
@@ -79,7 +79,7 @@ final class ThrowingCallbacksTest {
     @ParameterizedTest
     @ValueSource(strings = {"writeTo", "close"})
     void onlyTheSnapshotFails(String call) throws Exception {
-        try (RaftNode<String> node = alone(new Failing(call)).inMemory().start()) {
+        try (RaftNode<String> node = alone(new Failing(call)).start()) {
             for (int i = 0; i < 2; i++) {
                 assertThat(node.propose(new byte[1]).get()).isEqualTo("done");
                 assertThatThrownBy(node.takeSnapshot()::get)

@@ -34,7 +34,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -214,25 +213,58 @@ public final class CoordinationBuilder {
      * until they resolve.
      *
      * @throws IOException if the folder, a port or a TLS file cannot be used
-     * @throws IllegalStateException if the settings are those of no kind of instance, or of two
+     * @throws IllegalStateException if the settings are those of no kind of instance, or of two, or if one of them
+     *     would have no effect
      */
     public Coordination start() throws IOException {
-        boolean connects = members == null && !servers.isEmpty();
-        if (Stream.of(alone, connects, members != null || !nodeSettings.isEmpty())
-                        .filter(chosen -> chosen)
-                        .count()
-                != 1) {
-            throw new IllegalStateException("Cannot start a Coordination: it needs exactly one way to find its group."
-                    + " Call members and directory, connectTo for a remote client, or alone");
-        } else if (connects && clientAddress != null) {
-            throw new IllegalStateException("Cannot serve clients on a remote client. Omit serveClients or connectTo");
-        }
+        checkKind();
+        checkClientSettings();
         Deque<Runnable> parts = new ArrayDeque<>();
         try {
             return start(parts);
         } catch (Throwable e) {
             parts.forEach(Runnable::run);
             throw e;
+        }
+    }
+
+    private void checkKind() {
+        String member = members != null
+                ? "members"
+                : directory != null ? "directory" : nodeSettings.isEmpty() ? null : "self, peer or node";
+        String other = member != null ? member : servers.isEmpty() ? null : "connectTo";
+        refuse(
+                !alone && other == null,
+                "it has no way to find its group. Call members and directory, connectTo for a remote client, or alone");
+        refuse(alone && other != null, "alone contradicts " + other + ". Remove alone, or for development " + other);
+        refuse(
+                isRemote() && member != null,
+                "connectTo makes it a remote client, which ignores " + member + ". Remove one of them");
+    }
+
+    /** Instances with a list share their settings, so each of those must have an effect on a member or on a client. */
+    private void checkClientSettings() {
+        refuse(isRemote() && clientAddress != null, "connectTo makes it a remote client. Remove serveClients");
+        refuse(isRemote() && newGroupWait != null, "connectTo makes it a remote client. Remove newGroupWait");
+        if (clientPortOffset != CLIENT_PORT_OFFSET) {
+            refuse(members == null, "clientPortOffset needs a list from members. Remove clientPortOffset");
+            refuse(
+                    clientAddress != null && !servers.isEmpty(),
+                    "serveClients and connectTo replace clientPortOffset. Remove clientPortOffset");
+        }
+        boolean hasClients = clientAddress != null || !servers.isEmpty() || (members != null && clientPortOffset != 0);
+        refuse(
+                clientTls != null && !hasClients,
+                "clientTls protects only remote clients, and it accepts none. Call serveClients, or remove clientTls");
+    }
+
+    private boolean isRemote() {
+        return members == null && !servers.isEmpty();
+    }
+
+    private static void refuse(boolean found, String reason) {
+        if (found) {
+            throw new IllegalStateException("Cannot start a Coordination: " + reason);
         }
     }
 

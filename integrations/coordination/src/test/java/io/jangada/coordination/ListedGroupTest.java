@@ -142,7 +142,7 @@ final class ListedGroupTest {
 
     @Test
     void wrongSettingsFailAtTheStartAndLeaveNothingOpen() throws Exception {
-        assertThatThrownBy(instance(0, list(1)).alone()::start).hasMessageContaining("exactly one way");
+        assertThatThrownBy(instance(0, list(1)).alone()::start).hasMessageContaining("alone contradicts members");
         assertThatThrownBy(instance(0, list(1)).self(1, address(0))::start).hasMessageContaining("Cannot combine");
         assertThatThrownBy(instance(0, list(2)).members(list(2))::start).hasMessageContaining("MemberList.self");
         assertThatThrownBy(Coordination.builder().members(address(0))::start).hasMessageContaining("directory(path)");

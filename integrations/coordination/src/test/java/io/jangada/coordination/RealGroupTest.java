@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.error.RaftException;
 import io.jangada.ports.FreePorts;
 import io.jangada.rig.Outcomes;
+import io.jangada.remote.RemoteTls;
 import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -180,8 +181,15 @@ final class RealGroupTest {
 
     @Test
     void wrongSettingsFailAtTheStartAndLeaveNothingOpen() throws Exception {
-        assertThatThrownBy(Coordination.builder()::start).hasMessageContaining("exactly one way");
-        assertThatThrownBy(member(1, 1, "n").alone()::start).hasMessageContaining("exactly one way");
+        assertThatThrownBy(Coordination.builder()::start).hasMessageContaining("no way to find its group");
+        assertThatThrownBy(member(1, 1, "n").alone()::start).hasMessageContaining("alone contradicts directory");
+        assertThatThrownBy(member(1, 1, "n").connectTo(addresses)::start).hasMessageContaining("ignores directory");
+        assertThatThrownBy(patient().connectTo(addresses).newGroupWait(Duration.ZERO)::start)
+                .hasMessageContaining("Remove newGroupWait");
+        assertThatThrownBy(member(1, 1, "n").clientPortOffset(5)::start)
+                .hasMessageContaining("Remove clientPortOffset");
+        assertThatThrownBy(patient().alone().clientTls(RemoteTls.trusting(rig.path("ca.crt")))::start)
+                .hasMessageContaining("remove clientTls");
         assertThatThrownBy(() -> patient().timeToLive(Duration.ofMillis(999)))
                 .hasMessageContaining("timeToLive is PT0.999S");
         assertThatThrownBy(member(1, 1, "n").serveClients(addresses.get(0))::start)

@@ -28,11 +28,13 @@ record BuilderSettings(JangadaProperties properties, GroupProperties group, Bean
         } else {
             builder.members(list);
         }
-        builder.directory(directory()).cluster(new ClusterId(properties.cluster()));
+        // A customizer can replace the folder, so the builder checks that there is one.
+        set("directory", nonBlank(properties.directory()), folder -> builder.directory(Path.of(folder)));
+        builder.cluster(new ClusterId(properties.cluster()));
         if (properties.join()) {
             builder.join();
         }
-        set("listen", properties.listen(), builder::listen);
+        set("listen", nonBlank(properties.listen()), builder::listen);
         set("timing", properties.timing(), times -> builder.timing(timing(times)));
         set("tls", properties.tls(), files -> builder.tls(tls(files)));
         applyToGroup(builder);
@@ -75,7 +77,7 @@ record BuilderSettings(JangadaProperties properties, GroupProperties group, Bean
         }
         set("members." + self(), ownAddress(), text -> builder.self(NodeId.of(self()), text));
         builder.directory(directory()).cluster(new ClusterId(properties.cluster()));
-        set("listen", properties.listen(), builder::listen);
+        set("listen", nonBlank(properties.listen()), builder::listen);
         set("timing", properties.timing(), times -> builder.timing(timing(times)));
         set("tls", properties.tls(), files -> builder.tls(tls(files)));
         // Finds invalid values now, and not when the first group starts.
@@ -171,6 +173,11 @@ record BuilderSettings(JangadaProperties properties, GroupProperties group, Bean
             throw invalid(name, value, "It is missing. " + remedy);
         }
         return Path.of(value);
+    }
+
+    /** A profile cannot remove a property, but it can clear it. */
+    static @Nullable String nonBlank(@Nullable String value) {
+        return value == null || value.isBlank() ? null : value;
     }
 
     static <T> void set(String name, @Nullable T value, Consumer<T> setter) {

@@ -17,6 +17,10 @@ final class BundleContext {
         SslBundles bundles = beans.getBean(SslBundles.class);
         try {
             SSLContext context = bundles.getBundle(name).createSslContext();
+            if (bundles.getBundle(name).getOptions().isSpecified()) {
+                throw BuilderSettings.invalid(
+                        property, name, "The options of a bundle would have no effect. Use a bundle without options");
+            }
             Consumer<SslBundle> update = bundle -> {
                 // Without a truststore, each certificate of a public authority would be accepted.
                 if (bundle.getStores().getKeyStore() == null

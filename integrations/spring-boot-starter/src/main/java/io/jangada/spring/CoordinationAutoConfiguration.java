@@ -1,5 +1,7 @@
 package io.jangada.spring;
 
+import static io.jangada.spring.BuilderSettings.nonBlank;
+
 import io.jangada.MemberList;
 import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
@@ -15,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -70,29 +71,26 @@ final class CoordinationAutoConfiguration {
         BuilderSettings.set(PREFIX + ".request-timeout", own.requestTimeout(), builder::requestTimeout);
         BuilderSettings.set(PREFIX + ".grace-period", own.gracePeriod(), builder::gracePeriod);
         BuilderSettings.set(PREFIX + ".new-group-wait", own.newGroupWait(), builder::newGroupWait);
-        if (own.alone()) {
-            return builder.alone().start();
-        }
         BuilderSettings.set(PREFIX + ".client-tls", own.clientTls(), files -> builder.clientTls(tls(files, beans)));
-        boolean nodeIsTaken =
-                Stream.of("jangadaNode", "jangadaHost", "jangadaObject").anyMatch(beans::containsBean);
-        MemberList list = nodeIsTaken ? null : new BuilderSettings(properties, listed, beans).memberList();
+        BuilderSettings.set(PREFIX + ".serve-clients", nonBlank(own.serveClients()), builder::serveClients);
+        builder.clientPortOffset(own.clientPortOffset());
+        if (own.alone()) {
+            builder.alone();
+        }
         if (!own.connectTo().isEmpty()) {
             builder.connectTo(own.connectTo());
         }
+        boolean nodeIsTaken = UnusedProperties.startsNode(beans);
+        MemberList list = nodeIsTaken ? null : new BuilderSettings(properties, listed, beans).memberList();
         if (list != null) {
-            builder.members(list).clientPortOffset(own.clientPortOffset());
-        } else if (own.connectTo().isEmpty()) {
-            requireMember(properties, nodeIsTaken);
-        } else {
-            if (!nodeIsTaken && properties.id() != null) {
-                LoggerFactory.getLogger(Coordination.class)
-                        .warn("{}.connect-to makes this instance a remote client, so jangada.id has no effect", PREFIX);
-            }
+            builder.members(list);
+        } else if (own.alone() || !own.connectTo().isEmpty()) {
             return builder.start();
+        } else {
+            requireMember(properties, nodeIsTaken);
         }
-        BuilderSettings.set(PREFIX + ".serve-clients", own.serveClients(), builder::serveClients);
-        BuilderSettings.set("directory", properties.directory(), folder -> builder.directory(Path.of(folder)));
+        BuilderSettings.set(
+                "directory", nonBlank(properties.directory()), folder -> builder.directory(Path.of(folder)));
         return builder.node(node -> {
                     new BuilderSettings(properties, listed, beans).applyTo(node);
                     customizers.orderedStream().forEach(customizer -> customizer.customize(node));

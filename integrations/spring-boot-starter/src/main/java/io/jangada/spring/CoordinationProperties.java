@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The properties of the coordination. The node of a member has those of {@link JangadaProperties}.
  *
  * @param enabled Whether to start a Coordination if jangada-coordination is on the class path.
- * @param alone Whether this instance is its own group in memory, for development. It then ignores all addresses.
+ * @param alone Whether this instance is its own group in memory, for development. It excludes all addresses.
  * @param connectTo Addresses (host:port) at which the members serve clients. Makes this instance a remote client,
  *     unless it is in jangada-group.members.
  * @param serveClients Address (host:port) at which this member accepts remote clients.

@@ -21,6 +21,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -43,7 +44,10 @@ public final class JangadaAutoConfiguration {
 
     @Bean
     static BeanFactoryPostProcessor jangadaPropertyNames(ConfigurableEnvironment environment) {
-        return beans -> new PropertyNames(environment).check();
+        return beans -> {
+            new PropertyNames(environment).check();
+            new UnusedProperties(Binder.get(environment), beans).check();
+        };
     }
 
     /** The other members need this one, even if no bean does. */

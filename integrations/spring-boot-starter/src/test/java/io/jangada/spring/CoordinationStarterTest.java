@@ -37,6 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Health;
@@ -156,12 +158,13 @@ class CoordinationStarterTest {
                 .properties(
                         "spring.main.banner-mode=off",
                         "jangada-coordination.time-to-live=1h",
-                        "jangada-coordination.new-group-wait=0",
                         "jangada-coordination.request-timeout=1m");
     }
 
     private SpringApplicationBuilder inTestGroup(String name, Class<?>... beans) {
-        return application(beans)
+        return new SpringApplicationBuilder(Plain.class)
+                .sources(beans)
+                .properties("spring.main.banner-mode=off")
                 .initializers((GenericApplicationContext context) ->
                         context.registerBean(Coordination.class, () -> group.instance(name)));
     }
@@ -182,6 +185,7 @@ class CoordinationStarterTest {
             try (var member = application(WithJob.class)
                     .properties("jangada.id=1", "jangada.members.1=127.0.0.1:0", "jangada.directory=" + folder)
                     .properties("jangada-coordination.serve-clients=" + clients)
+                    .properties("jangada-coordination.new-group-wait=0")
                     .run()) {
                 assertThat(remote.getBean(Report.class).runsAfterSomeRounds()
                                 + member.getBean(Report.class).runsAfterSomeRounds())
@@ -291,6 +295,41 @@ class CoordinationStarterTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "jangada-coordination.alone=true, jangada-group.members=127.0.0.1:1",
+        "jangada-coordination.alone=true, jangada.members.1=127.0.0.1:1",
+        "jangada-coordination.alone=true, jangada.directory=data",
+        "jangada-coordination.alone=true, jangada.tls.bundle=own",
+        "jangada-coordination.alone=true, jangada-coordination.connect-to=127.0.0.1:1",
+        "jangada-coordination.alone=true, jangada-coordination.serve-clients=127.0.0.1:0",
+        "jangada-coordination.connect-to=127.0.0.1:1, jangada.id=1",
+        "jangada-coordination.connect-to=127.0.0.1:1, jangada.tls.bundle=own"
+    })
+    void anIgnoredPropertyStopsTheStart(String cause, String ignored) {
+        assertThatThrownBy(() -> application().properties(cause, ignored).run().close())
+                .hasMessageContainingAll(
+                        ignored.replaceAll("([.]1)?=.*", "") + " would have no effect",
+                        "remove " + cause.replaceAll("=.*", ""));
+    }
+
+    @Test
+    void aProfileCanClearTheListAndTheFolder() {
+        try (var alone = application()
+                .properties("jangada-group.members=127.0.0.1:1", "jangada.directory=data")
+                .run("--jangada-coordination.alone=true", "--jangada-group.members=", "--jangada.directory=")) {
+            assertThat(alone.getBean(Coordination.class).lock("a").tryLock()).isTrue();
+        }
+    }
+
+    @Test
+    void aCoordinationOfTheApplicationTakesNoProperties() {
+        assertThatThrownBy(() -> inTestGroup("first")
+                        .run("--jangada-coordination.connect-to=127.0.0.1:1")
+                        .close())
+                .hasMessageContainingAll("connect-to would have no effect", "its own Coordination");
+    }
+
     record Registries(
             LockRegistry<DistributedLock> distributed,
             LockRegistry<FencedLock> fenced,
@@ -384,7 +423,7 @@ class CoordinationStarterTest {
     @Test
     void theCoordinationClosesAfterTheExecutors() {
         Coordination closing = group.instance("first");
-        try (var application = application()
+        try (var application = new SpringApplicationBuilder(Plain.class)
                 .initializers((GenericApplicationContext context) -> {
                     context.registerBean(LastRun.class, LastRun::new);
                     context.registerBean(Coordination.class, () -> closing);
@@ -427,6 +466,7 @@ class CoordinationStarterTest {
                                 "jangada.id=1", "jangada.directory=" + folder.resolve("1"), "jangada.tls.bundle=own")
                         .properties("jangada.members.1=" + addresses.get(0), "jangada.members.2=" + addresses.get(1))
                         .properties("jangada-coordination.serve-clients=" + addresses.get(2))
+                        .properties("jangada-coordination.new-group-wait=0")
                         .run();
                 Coordination peer = Coordination.builder()
                         .self(2, addresses.get(1))

@@ -37,7 +37,6 @@ class JangadaPropertiesTest {
         "id, 2, members.2, It is missing",
         "members.2, localhost, members.2, host:port",
         "members.0, 127.0.0.1:1, members.0, reserved",
-        "directory, '', directory, It is missing",
         "listen, 7000, listen, host:port",
         "request-timeout, 0, request-timeout, positive",
         "clock-drift-percent, 51, clock-drift-percent, from 0 to 50",
@@ -65,8 +64,7 @@ class JangadaPropertiesTest {
         "jangada-group.recover, true, jangada-group.recover, Copy it from the log",
         "jangada.id, 1, jangada-group.members, Omit jangada.id",
         "jangada.members.1, a:1, jangada-group.members, Omit jangada.id",
-        "jangada.join, true, jangada-group.members, Omit jangada.id",
-        "jangada.directory, '', jangada.directory, It is missing"
+        "jangada.join, true, jangada-group.members, Omit jangada.id"
     })
     void anErrorInTheListNamesThePropertyAndTheRemedy(String name, String value, String reported, String remedy) {
         assertThatThrownBy(() -> listed(name, value).applyTo(Jangada.builder(new StarterTest.Counter())))

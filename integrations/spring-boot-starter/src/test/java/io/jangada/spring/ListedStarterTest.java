@@ -60,7 +60,6 @@ class ListedStarterTest {
                         "spring.main.banner-mode=off",
                         "jangada.directory=" + folder.resolve(self.replace(':', '-')),
                         "jangada.request-timeout=1m",
-                        "jangada.shutdown-timeout=0",
                         "jangada-group.members=" + members,
                         "jangada-group.self=" + self);
     }
@@ -74,7 +73,8 @@ class ListedStarterTest {
     }
 
     private SpringApplicationBuilder replicated(String self, String members) {
-        return application(StarterTest.Shop.class, self, members).properties("jangada-coordination.enabled=false");
+        return application(StarterTest.Shop.class, self, members)
+                .properties("jangada-coordination.enabled=false", "jangada.shutdown-timeout=0");
     }
 
     private static Health await(ConfigurableApplicationContext application, Predicate<Health> condition)

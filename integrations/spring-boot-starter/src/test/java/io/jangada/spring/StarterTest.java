@@ -44,6 +44,8 @@ import org.springframework.context.annotation.Primary;
 /** Starts real applications, whose nodes use folders and ports. */
 @Timeout(180)
 class StarterTest {
+    private static final String PATIENT_SHUTDOWN = "jangada.shutdown-timeout=1m";
+
     private final Path folder;
 
     StarterTest(@TempDir Path folder) {
@@ -117,6 +119,7 @@ class StarterTest {
 
     @Test
     void aFactoryGetsAHostThatRestartsItsGroups() throws IOException {
+        assertThatThrownBy(() -> start(WithHost.class, PATIENT_SHUTDOWN)).hasMessageContaining("shutdown-timeout");
         for (int run = 1; run <= 2; run++) {
             try (var application = start(WithHost.class)) {
                 RaftHost host = application.getBean(RaftHost.class);
@@ -140,10 +143,8 @@ class StarterTest {
     private ConfigurableApplicationContext start(Class<?> beans, String... properties) {
         return new SpringApplicationBuilder(Shop.class, beans)
                 .properties("spring.main.banner-mode=off", "jangada.id=1", "jangada.members.1=127.0.0.1:0")
-                .properties(
-                        "jangada.request-timeout=1m",
-                        "jangada.shutdown-timeout=1m",
-                        "jangada-coordination.enabled=false")
+                .properties("jangada.request-timeout=1m", "jangada-coordination.enabled=false")
+                .properties(beans == WithHost.class ? new String[0] : new String[] {PATIENT_SHUTDOWN})
                 .properties("jangada.directory=" + folder.resolve("data"), "jangada.timing.election-timeout=5m")
                 .properties(properties)
                 .run();
@@ -215,7 +216,9 @@ class StarterTest {
 
     @Test
     void thePrimaryStateMachineAndCustomizersAreUsed() {
-        try (var application = start(WithSessions.class)) {
+        assertThatThrownBy(() -> start(WithSessions.class)).hasStackTraceContaining("directory() with inMemory()");
+        assertThatThrownBy(() -> start(Shop.class, "jangada.directory=")).hasStackTraceContaining("jangada.directory");
+        try (var application = start(WithSessions.class, "jangada.directory=")) {
             Session<?> session = application.getBean(Session.class);
             assertThat(session.submit(new byte[1]).join()).isEqualTo("1");
             assertThat(folder).isEmptyDirectory();
@@ -224,7 +227,10 @@ class StarterTest {
 
     @Test
     void anApplicationCanDefineItsOwnNodeOrHaveNone() {
-        try (var application = start(WithOwnNode.class)) {
+        assertThatThrownBy(() -> start(WithOwnNode.class)).hasMessageContainingAll("jangada.id", "its own node");
+        try (var application = new SpringApplicationBuilder(Shop.class, WithOwnNode.class)
+                .properties("spring.main.banner-mode=off", "jangada-coordination.enabled=false")
+                .run()) {
             assertThat(health(application).getDetails()).containsEntry("node", "7");
         }
         try (var application = start(Shop.class, "jangada.enabled=false")) {

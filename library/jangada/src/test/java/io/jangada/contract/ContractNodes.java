@@ -1,5 +1,6 @@
 package io.jangada.contract;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static io.jangada.rig.StableLeader.PATIENT;
 import static io.jangada.rig.StableLeader.QUICK;
 import static java.util.Objects.requireNonNull;
@@ -57,9 +58,9 @@ final class ContractNodes extends RealRig {
 
     /** Returns a builder without peers. */
     <R> Jangada<R> builder(long id, StateMachine<R> state) {
-        Jangada<R> builder = node(id, state).timing(PATIENT);
+        Jangada<R> builder = Jangada.builder(state).self(id, address(id)).timing(PATIENT);
         builder = folder == null ? builder.inMemory() : builder.directory(folder.resolve(Long.toString(id)));
-        return cuttable == null ? builder : builder.transport(cuttable);
+        return cuttable == null ? connect(builder) : builder.transport(cuttable).requestTimeout(MINUTE);
     }
 
     <R> RaftNode<R> start(long id, StateMachine<R> state, UnaryOperator<Jangada<R>> settings) throws IOException {

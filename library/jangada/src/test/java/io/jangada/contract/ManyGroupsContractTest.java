@@ -54,7 +54,7 @@ final class ManyGroupsContractTest {
 
     @Test
     void aGroupHasSmallerDefaultsAndTheTimingOfItsHost() throws Exception {
-        try (RaftHost host = host(1).inMemory().start()) {
+        try (RaftHost host = host(1).start()) {
             RaftNode<String> node = host.group(GROUP, new WordList()).start();
             assertThat(node.settings().snapshotEntries()).isEqualTo(10_000);
             assertThat(node.settings().snapshotBytes()).isEqualTo(4 << 20);
@@ -78,7 +78,7 @@ final class ManyGroupsContractTest {
 
     @Test
     void aFailedGroupLeavesTheOthersRunningAndItsExceptionsNameIt() throws Exception {
-        try (RaftHost host = host(1).inMemory().start()) {
+        try (RaftHost host = host(1).start()) {
             RaftNode<String> healthy = host.group(OTHER, new WordList()).start();
             RaftNode<String> broken = host.<String>group(GROUP, (index, term, command) -> {
                         throw new IllegalStateException("a bug");
@@ -139,8 +139,8 @@ final class ManyGroupsContractTest {
 
     @Test
     void aProgramMovesAReplicaWithJoinReplaceAndRemove() throws Exception {
-        try (RaftHost old = host(1).inMemory().start();
-                RaftHost next = host(2).inMemory().start()) {
+        try (RaftHost old = host(1).start();
+                RaftHost next = host(2).start()) {
             RaftNode<String> leaving = old.group(GROUP, new WordList()).start();
             RaftNode<String> staying = old.group(OTHER, new WordList()).start();
             propose(leaving, "a");
@@ -160,8 +160,8 @@ final class ManyGroupsContractTest {
 
     @Test
     void aDrainTransfersAllLeadershipsUntilTheHostResumes() throws Exception {
-        try (RaftHost drained = host(1).inMemory().start();
-                RaftHost other = host(2).inMemory().start()) {
+        try (RaftHost drained = host(1).start();
+                RaftHost other = host(2).start()) {
             List<RaftNode<String>> moved = new ArrayList<>();
             for (GroupId id : List.of(GROUP, OTHER)) {
                 moved.add(other.group(id, new WordList()).join().start());

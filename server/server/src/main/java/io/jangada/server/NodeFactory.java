@@ -93,7 +93,6 @@ record NodeFactory(
         Jangada<KvResponse> node = Jangada.builder(store)
                 .cluster(identity.cluster())
                 .self(identity.self(), config.advertisePeerUrl().address())
-                .listen(config.listenPeerUrl().address())
                 .membership(identity.initial())
                 .addressReader(text -> MemberAddress.tryParse(text)
                         .map(address -> moved.peerUrls(address.name(), address.peerUrls()).stream()
@@ -107,17 +106,18 @@ record NodeFactory(
                 .snapshots(new SnapshotPolicy(
                         config.storage().count(), config.storage().bytes()))
                 .retainedSnapshots(config.storage().retained())
-                .diskReserve(config.storage().reserveBytes())
                 .snapshotLimits(new SnapshotLimits(
                         config.storage().catchUpEntries(), limits.maxChunkBytes(), limits.bytesPerSecond()));
-        config.listenPeerUrls().stream().skip(1).forEach(url -> node.alsoListen(url.address()));
         nameFurtherMembers(node);
         data.placeLog(node);
-        if (tls != null) {
-            node.tls(tls);
-        }
         if (network != null) {
             node.network(network);
+        } else {
+            node.listen(config.listenPeerUrl().address());
+            config.listenPeerUrls().stream().skip(1).forEach(url -> node.alsoListen(url.address()));
+            if (tls != null) {
+                node.tls(tls);
+            }
         }
         RaftNode<KvResponse> started = node.start();
         moved.warnIfUnreachable(identity.self(), started.status().raft().currentMembership());

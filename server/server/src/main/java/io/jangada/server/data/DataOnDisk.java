@@ -122,7 +122,7 @@ public final class DataOnDisk implements ServerData {
 
     @Override
     public void placeLog(Jangada<?> node) {
-        node.directory(folder.log());
+        node.directory(folder.log()).diskReserve(config.storage().reserveBytes());
     }
 
     @Override
