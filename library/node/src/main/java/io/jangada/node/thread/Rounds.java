@@ -6,8 +6,6 @@ import io.jangada.api.GroupId;
 import io.jangada.api.internal.GroupScope;
 import io.jangada.api.spi.Clock;
 import io.jangada.node.Worker;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +47,13 @@ public class Rounds extends SignalledWorker {
     private final Clock clock;
     private final Mailbox<Member> ready = new Mailbox<>();
 
-    /** Includes all members with a deadline. Most steps postpone a deadline, so keeping them sorted would not pay. */
-    private final List<Member> timed = new ArrayList<>();
+    /**
+     * The ends of a linked list that includes all members with a deadline. Most steps postpone a deadline, so keeping
+     * them sorted would not pay. The members are the links, so a change needs neither a search nor memory.
+     */
+    private @Nullable Member firstTimed;
+
+    private @Nullable Member lastTimed;
     /** No member is due before this time. */
     private long alarmNanos = Long.MAX_VALUE;
 
@@ -77,7 +80,6 @@ public class Rounds extends SignalledWorker {
     /** Stops the only member, and returns its worker, so that other rounds can add it. */
     public Worker release() {
         Member member = requireNonNull(latest);
-        latest = null;
         member.stop();
         return member.worker;
     }
@@ -121,16 +123,63 @@ public class Rounds extends SignalledWorker {
             return;
         }
         alarmNanos = Long.MAX_VALUE;
-        timed.removeIf(member -> !member.waitsAt(nowNanos));
-        searchPauseEndNanos = nowNanos + timed.size() * SEARCH_PAUSE_NANOS;
+        int waiting = 0;
+        Member member = firstTimed;
+        while (member != null) {
+            Member next = member.nextTimed;
+            waiting += member.waitsAt(nowNanos) ? 1 : 0;
+            member = next;
+        }
+        searchPauseEndNanos = nowNanos + waiting * SEARCH_PAUSE_NANOS;
+    }
+
+    private void list(Member member) {
+        member.listed = true;
+        member.previousTimed = lastTimed;
+        if (lastTimed == null) {
+            firstTimed = member;
+        } else {
+            lastTimed.nextTimed = member;
+        }
+        lastTimed = member;
+    }
+
+    private void unlist(Member member) {
+        Member previous = member.previousTimed;
+        Member next = member.nextTimed;
+        if (previous == null) {
+            firstTimed = next;
+        } else {
+            previous.nextTimed = next;
+        }
+        if (next == null) {
+            lastTimed = previous;
+        } else {
+            next.previousTimed = previous;
+        }
+        member.listed = false;
+        member.previousTimed = null;
+        member.nextTimed = null;
+    }
+
+    /** Drops the references to a stopped member. The next search can be hours away. */
+    private synchronized void remove(Member member) {
+        if (member.listed) {
+            unlist(member);
+        }
+        if (member.equals(latest)) {
+            latest = null;
+        }
     }
 
     /** Returns whether the alarm is earlier than before. */
     private synchronized boolean setDeadline(Member member, long atNanos) {
+        if (member.stopping) {
+            return false;
+        }
         member.deadlineNanos = atNanos;
         if (atNanos != Long.MAX_VALUE && !member.listed) {
-            member.listed = true;
-            timed.add(member);
+            list(member);
         }
         boolean earlier = atNanos < alarmNanos;
         alarmNanos = earlier ? atNanos : alarmNanos;
@@ -165,6 +214,8 @@ public class Rounds extends SignalledWorker {
         private final AtomicInteger state = new AtomicInteger();
         private long deadlineNanos = Long.MAX_VALUE;
         private boolean listed;
+        private @Nullable Member previousTimed;
+        private @Nullable Member nextTimed;
         private volatile boolean stopping;
         private @Nullable Thread latestThread;
 
@@ -205,13 +256,15 @@ public class Rounds extends SignalledWorker {
 
         /** Queues this member if it is due. Returns whether it still has a deadline. */
         private boolean waitsAt(long nowNanos) {
-            listed = deadlineNanos != Long.MAX_VALUE && deadlineNanos > nowNanos;
-            if (listed) {
+            if (deadlineNanos != Long.MAX_VALUE && deadlineNanos > nowNanos) {
                 alarmNanos = Math.min(alarmNanos, deadlineNanos);
-            } else if (deadlineNanos != Long.MAX_VALUE) {
+                return true;
+            }
+            unlist(this);
+            if (deadlineNanos != Long.MAX_VALUE) {
                 enqueue();
             }
-            return listed;
+            return false;
         }
 
         /** Makes another step follow. Returns whether the caller must request a round for it. */
@@ -295,7 +348,7 @@ public class Rounds extends SignalledWorker {
         @Override
         public void stop() {
             stopping = true;
-            setDeadline(this, Long.MAX_VALUE);
+            remove(this);
         }
 
         @Override
