@@ -85,7 +85,8 @@ class GroupNamesTest {
             "ServerLink",
             "SharedLog",
             "TcpTransport",
-            "WatchedCredentials");
+            "WatchedCredentials",
+            "WorkerThread");
 
     @RegisterExtension
     final RealRig rig = RealRig.local().inMemory();

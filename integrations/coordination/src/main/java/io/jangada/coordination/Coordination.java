@@ -67,7 +67,9 @@ public final class Coordination implements AutoCloseable {
             ClientLoop loop,
             @Nullable RaftNode<?> node,
             Runnable closeParts) {
-        this.instance = new Instance(new GroupClient(name, times, link, loop, new SecureRandom()::nextLong), times);
+        GroupClient client = new GroupClient(name, times, link, loop, new SecureRandom()::nextLong, loop::fail);
+        loop.onFailure(client::fail);
+        this.instance = new Instance(client, times);
         this.name = name;
         this.node = node;
         this.remote = link instanceof RemoteLink;

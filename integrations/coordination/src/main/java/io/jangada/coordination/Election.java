@@ -118,6 +118,8 @@ public final class Election implements AutoCloseable {
                     return;
                 }
             }
+        } catch (Error e) {
+            instance.client.report(e);
         } finally {
             instance.elections.remove(this);
             stopped.complete(null);

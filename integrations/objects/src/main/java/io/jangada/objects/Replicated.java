@@ -9,6 +9,7 @@ import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.objects.outcome.BackupConversion;
 import io.jangada.objects.outcome.ChangeFeed;
+import io.jangada.objects.outcome.GuardedTasks;
 import io.jangada.objects.outcome.ModeCheck;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
@@ -379,10 +380,9 @@ public final class Replicated<S> implements AutoCloseable {
             TransactionalMember.Setup<S> setup = setup();
             OutcomeMachine machine = new OutcomeMachine();
             ExecutorService threads = Surroundings.newThreads();
-            return new RunningObject<>(
-                    new TransactionalMember<>(
-                            startNode(machine, machine.mode), machine, setup, Surroundings.on(threads)),
-                    threads);
+            var node = startNode(machine, machine.mode);
+            Surroundings surroundings = GuardedTasks.around(Surroundings.on(threads), node, machine);
+            return new RunningObject<>(new TransactionalMember<>(node, machine, setup, surroundings), threads);
         }
 
         TransactionalMember.Setup<S> setup() {

@@ -87,7 +87,8 @@ public record NodeStatus(
         RUNNING,
         /**
          * The node has stopped because a write to its disk failed, its state machine threw an exception or differs from
-         * the majority, or an invariant was violated. It rejects all requests. Remove the cause and start it again.
+         * the majority, an invariant was violated, or one of its threads had an error, such as a full heap. It rejects
+         * all requests. Remove the cause and start it again.
          */
         FAILED,
         /** The node was closed. */

@@ -218,6 +218,7 @@ final class NodeWiring<R extends @Nullable Object> {
         return new NodeParts<>(
                 self,
                 created,
+                inbox,
                 standing,
                 watchdog,
                 workers.journal(),

@@ -87,7 +87,7 @@ final class Dialer {
     /** Runs a task on the thread of the dialer. Returns false if the transport has been closed. Thread-safe. */
     boolean execute(Runnable task) {
         try {
-            loop.execute(task);
+            loop.execute(context.threads().guarded(task));
             return true;
         } catch (RejectedExecutionException e) {
             LOG.debug("the transport is closed; ignoring a task for {}", target.name());
@@ -118,7 +118,11 @@ final class Dialer {
         if (loop.inEventLoop()) {
             connect(addresses, failure);
         } else {
-            execute(() -> connect(addresses, failure));
+            try {
+                execute(() -> connect(addresses, failure));
+            } catch (Error e) {
+                context.threads().fail(e);
+            }
         }
     }
 
@@ -180,8 +184,12 @@ final class Dialer {
         channel = connecting.channel();
         connecting.addListener(done -> {
             Throwable cause = done.cause();
-            if (cause != null && !closed) {
-                fail(TransportContext.describe(cause));
+            try {
+                if (cause != null && !closed) {
+                    fail(TransportContext.describe(cause));
+                }
+            } catch (Error e) {
+                context.threads().fail(e);
             }
         });
     }

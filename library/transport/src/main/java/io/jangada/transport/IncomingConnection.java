@@ -433,7 +433,11 @@ final class IncomingConnection extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        end = TransportContext.describe(cause);
-        ctx.close();
+        try {
+            end = TransportContext.describe(cause);
+            ctx.close();
+        } catch (Error e) {
+            context.threads().fail(e);
+        }
     }
 }

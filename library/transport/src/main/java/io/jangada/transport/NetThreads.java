@@ -49,6 +49,8 @@ final class NetThreads {
     private final EventLoopGroup group;
     private final ChannelGroup open;
     private final List<Thread> running = new CopyOnWriteArrayList<>();
+    private final Receivers receivers;
+    private volatile boolean closing;
 
     /** Returns whether native epoll is available, and logs the reason if it is not. */
     static boolean epollAvailable() {
@@ -61,16 +63,47 @@ final class NetThreads {
         return problem == null;
     }
 
-    NetThreads(NodeId self, int threads, boolean epoll) {
+    NetThreads(NodeId self, int threads, boolean epoll, Receivers receivers) {
         this.epoll = epoll;
+        this.receivers = receivers;
         AtomicInteger number = new AtomicInteger();
         ThreadFactory factory = task -> {
-            Thread thread = new FastThreadLocalThread(task, "jangada-" + self + "-net-" + number.getAndIncrement());
+            String name = "jangada-" + self + "-net-" + number.getAndIncrement();
+            // Created in advance, because the usual reason is a full heap.
+            var ended = new IllegalStateException("The network thread " + name + " has ended after an error");
+            Thread thread = new FastThreadLocalThread(() -> runLoop(task, ended), name);
             running.add(thread);
             return thread;
         };
         group = NettyLoops.newGroup(threads, factory, epoll);
         open = new DefaultChannelGroup(group.next(), true);
+    }
+
+    /** Netty ends an event loop if it cannot handle an error, and never restarts it. */
+    private void runLoop(Runnable loop, Throwable ended) {
+        try {
+            loop.run();
+        } finally {
+            fail(ended);
+        }
+    }
+
+    /** Fails the nodes of this transport, unless it is being closed. Waits while the heap is full. */
+    void fail(Throwable cause) {
+        if (!closing) {
+            receivers.transportFailed(cause);
+        }
+    }
+
+    /** Returns a task whose error fails the nodes. Netty only logs it, so the link would never connect again. */
+    Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (Error e) {
+                fail(e);
+            }
+        };
     }
 
     EventLoop next() {
@@ -145,6 +178,7 @@ final class NetThreads {
      * calls it.
      */
     void close() {
+        closing = true;
         // Close the channels first, because threads that end at once may leave some open.
         var allClosed = open.close();
         boolean mayWait = !isOwnThread();

@@ -252,7 +252,11 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         super.channelInactive(ctx);
         ending = true;
         cancelTimeout();
-        events.ended(this, end);
+        try {
+            events.ended(this, end);
+        } catch (Error e) {
+            context.threads().fail(e);
+        }
         SendQueue sendQueue = queue;
         if (sendQueue != null) {
             sendQueue.close();
@@ -261,6 +265,10 @@ final class OutgoingConnection extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        end(ctx, TlsHandshake.explain(cause));
+        try {
+            end(ctx, TlsHandshake.explain(cause));
+        } catch (Error e) {
+            context.threads().fail(e);
+        }
     }
 }

@@ -249,7 +249,8 @@ final class PeerLink implements Dialer.Events {
     }
 
     private void dialLater() {
-        dialer.loop().schedule(dialer::dial, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS);
+        Runnable dial = context.threads().guarded(dialer::dial);
+        dialer.loop().schedule(dial, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static String since(long nanos) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class Receivers {
     private final Map<GroupId, MessageReceiver> byGroup = new ConcurrentHashMap<>();
     private final Counters counters;
     private final LogThrottle throttle;
+    private volatile @Nullable Throwable transportFailure;
 
     /** The time that all connections have needed to decode and deliver messages. */
     final LongAdder decodingNanos = new LongAdder();
@@ -41,6 +43,23 @@ final class Receivers {
     void register(GroupId group, MessageReceiver receiver) {
         if (byGroup.putIfAbsent(group, receiver) != null) {
             throw new IllegalStateException("group " + group + " already has a receiver");
+        }
+        Throwable cause = transportFailure;
+        if (cause != null) {
+            receiver.transportFailed(cause);
+        }
+    }
+
+    /** Reports the failure of the transport to all current and later receivers. Waits while the heap is full. */
+    void transportFailed(Throwable cause) {
+        transportFailure = cause;
+        while (true) {
+            try {
+                byGroup.values().forEach(receiver -> receiver.transportFailed(cause));
+                return;
+            } catch (OutOfMemoryError e) {
+                LockSupport.parkNanos(100_000_000);
+            }
         }
     }
 

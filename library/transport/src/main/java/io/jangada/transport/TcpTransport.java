@@ -80,10 +80,11 @@ public final class TcpTransport implements Transport {
         LogThrottle throttle = new LogThrottle(System::nanoTime);
         MemberDirectory directory = new MemberDirectory(config, throttle);
         TlsEndpoint endpoint = tls == null ? null : TlsEndpoint.open(tls, config, directory);
+        Receivers receivers = new Receivers(counters, throttle);
         TransportContext context = new TransportContext(
                 config,
-                new NetThreads(config.self(), config.ioThreads(), epoll),
-                new Receivers(counters, throttle),
+                new NetThreads(config.self(), config.ioThreads(), epoll, receivers),
+                receivers,
                 counters,
                 new QueueMemory(),
                 throttle,

@@ -4,6 +4,7 @@ import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A receiver that keeps all messages and connections for a test. */
 final class Recorder implements MessageReceiver {
     final BlockingQueue<NodeId> unreachable = new LinkedBlockingQueue<>();
+    final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final BlockingQueue<Message> messages = new LinkedBlockingQueue<>();
     private final BlockingQueue<Connected> connected = new LinkedBlockingQueue<>();
 
@@ -60,6 +62,11 @@ final class Recorder implements MessageReceiver {
             throw new AssertionError("no " + what + " within 10 s");
         }
         return value;
+    }
+
+    @Override
+    public void transportFailed(Throwable cause) {
+        failure.complete(cause);
     }
 
     @Override

@@ -52,6 +52,23 @@ class TcpTransportTest {
     }
 
     @Test
+    void onlyAnUnplannedEndOfANetworkThreadIsReported() throws Exception {
+        Recorder closed = new Recorder();
+        start(Net.config(N1, Net.freeAddresses(N1)), closed).close();
+        assertThat(closed.failure).isNotDone();
+
+        Recorder running = new Recorder();
+        try (TcpTransport transport = start(Net.config(N1, Net.freeAddresses(N1)), running)) {
+            transport.executor().shutdown();
+            assertThat(running.failure.get()).hasMessageContaining("network thread");
+
+            Recorder later = new Recorder();
+            transport.register(new GroupId(9), later);
+            assertThat(later.failure).isDone();
+        }
+    }
+
+    @Test
     void aUnixSocketReplacesOnlyTheSocketOfAProcessThatHasEnded(@TempDir Path folder) throws Exception {
         assumeTrue(NetThreads.epollAvailable());
         Path file = folder.resolve("s");

@@ -42,6 +42,9 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
 
     private boolean draining;
 
+    /** The reason why this instance has failed, or null. */
+    private @Nullable String problem;
+
     ClaimKeeper(GroupCalls calls, SessionClock loop, Consumer<OwnerLease> onGone) {
         this.calls = calls;
         this.loop = loop;
@@ -52,7 +55,9 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
         claim.id = ++lastId;
         claims.put(claim.id, claim);
         waiting.incrementAndGet();
-        if (draining && !holdingThreads().contains(claim.maker)) {
+        if (problem != null) {
+            remove(claim, new IllegalStateException(problem));
+        } else if (draining && !holdingThreads().contains(claim.maker)) {
             remove(claim, GroupCalls.closedException());
         } else if (lease != null) {
             sendAcquire(claim, lease);
@@ -110,7 +115,7 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
         }
         GroupCalls.Pending command = calls.untilAnswered(request);
         claim.command = command;
-        command.answer.whenComplete((answer, failure) -> {
+        calls.whenDone(command.answer, (answer, failure) -> {
             if (!in.equals(lease)) {
                 return;
             } else if (failure != null) {
@@ -129,8 +134,9 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
             return;
         }
         asksForGrants = true;
-        calls.grants(new GroupRequest.AwaitGrants(in.owner, seenToken, calls.holdMillis))
-                .whenComplete((answer, failure) -> {
+        calls.whenDone(
+                calls.grants(new GroupRequest.AwaitGrants(in.owner, seenToken, calls.holdMillis)),
+                (answer, failure) -> {
                     if (!in.equals(lease)) {
                         return;
                     }
@@ -207,6 +213,21 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
                 remove(claim, null);
                 claim.lost.complete(null);
             }
+        }
+    }
+
+    /** Notifies the holders, and fails the waiters and later claims. After an error, a second call does the rest. */
+    void fail(String reason) {
+        problem = reason;
+        lease = null;
+        unreachable = true;
+        for (Claim claim : List.copyOf(claims.values())) {
+            if (!claim.isGranted()) {
+                claim.token.completeExceptionally(new IllegalStateException(reason));
+            } else if (!claim.released && claim.lost.complete(null)) {
+                losses.incrementAndGet();
+            }
+            remove(claim, null);
         }
     }
 

@@ -12,8 +12,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The requests of an instance. Limits those in progress, and completes their futures on the loop. */
 final class GroupCalls {
@@ -22,6 +25,7 @@ final class GroupCalls {
     final int holdMillis;
     private final GroupLink link;
     private final SessionClock loop;
+    private final Consumer<Throwable> onError;
 
     /** A request, and the future of its answer. */
     static final class Pending {
@@ -54,7 +58,7 @@ final class GroupCalls {
                 Pending first = queued.iterator().next();
                 queued.remove(first);
                 free--;
-                send(first).whenComplete((answer, failure) -> {
+                whenDone(send(first), (answer, failure) -> {
                     free++;
                     if (!closed) {
                         sendQueued();
@@ -72,10 +76,22 @@ final class GroupCalls {
     private final Set<Pending> sent = new LinkedHashSet<>();
     private boolean closed;
 
-    GroupCalls(GroupLink link, SessionClock loop, ClientTimes times) {
+    GroupCalls(GroupLink link, SessionClock loop, ClientTimes times, Consumer<Throwable> onError) {
+        this.onError = onError;
         this.holdMillis = times.holdMillis();
         this.link = link;
         this.loop = loop;
+    }
+
+    /** Runs an action when a future completes, and reports its error. The future would hide it. */
+    <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action) {
+        future.whenComplete((result, failure) -> {
+            try {
+                action.accept(result, failure);
+            } catch (Error e) {
+                onError.accept(e);
+            }
+        });
     }
 
     static Throwable cause(Throwable failure) {
@@ -158,9 +174,9 @@ final class GroupCalls {
             return call.answer;
         }
         sent.add(call);
-        call.request
-                .get()
-                .whenComplete((result, failure) -> loop.after(0, () -> {
+        whenDone(
+                call.request.get(),
+                (result, failure) -> loop.after(0, () -> {
                     sent.remove(call);
                     if (failure == null) {
                         call.answer.complete(result);

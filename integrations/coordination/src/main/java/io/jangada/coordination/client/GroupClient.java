@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,6 +32,7 @@ public final class GroupClient {
 
     private final ClientTimes times;
     private final SessionClock loop;
+    private final Consumer<Throwable> onError;
     private final GroupCalls calls;
     private final ClaimKeeper claims;
     private final LeaseKeeper leases;
@@ -41,11 +43,19 @@ public final class GroupClient {
     /**
      * @param loop runs one task at a time, and tasks without a delay in the order of the calls
      * @param ownerIds returns numbers that no other instance gets
+     * @param onError gets the errors that no task of the loop throws. It must need no memory
      */
-    public GroupClient(String instance, ClientTimes times, GroupLink link, SessionClock loop, LongSupplier ownerIds) {
+    public GroupClient(
+            String instance,
+            ClientTimes times,
+            GroupLink link,
+            SessionClock loop,
+            LongSupplier ownerIds,
+            Consumer<Throwable> onError) {
+        this.onError = onError;
         this.times = times;
         this.loop = loop;
-        this.calls = new GroupCalls(link, loop, times);
+        this.calls = new GroupCalls(link, loop, times, onError);
         this.claims = new ClaimKeeper(calls, loop, this::gone);
         this.leases = new LeaseKeeper(instance, times, calls, loop, ownerIds, claims);
         this.writes = new RepeatedWrites(calls, loop);
@@ -54,6 +64,18 @@ public final class GroupClient {
 
     private void gone(OwnerLease lease) {
         leases.gone(lease);
+    }
+
+    /** Reports an error after which a claim may have no thread that releases it. Needs no memory. */
+    public void report(Throwable error) {
+        onError.accept(error);
+    }
+
+    /** Ends all claims and renews no lease, because the state is unknown after an error. Only for the loop. */
+    public void fail(Throwable cause) {
+        String reason = "This Coordination has failed, and has lost its locks. Restart it. Cause: " + cause;
+        leases.fail(reason);
+        claims.fail(reason);
     }
 
     public void acquire(Claim claim) {
@@ -70,7 +92,12 @@ public final class GroupClient {
     /** Ends a claim that holds or waits. The future completes when the group has removed it, or its lease has ended. */
     public CompletableFuture<Void> release(Claim claim) {
         claim.released = true;
-        loop.after(0, () -> claims.release(claim));
+        try {
+            loop.after(0, () -> claims.release(claim));
+        } catch (Error e) {
+            report(e);
+            throw e;
+        }
         return claim.ended;
     }
 

@@ -102,10 +102,11 @@ final class LeaseKeeper {
         }
         long sentNanos = loop.nanoTime();
         long owner = ownerIds.getAsLong();
-        calls.urgent(new GroupRequest.Open(owner, instance, times.timeToLive().toMillis()), timeout())
-                .thenApply(GroupAnswer::accepted)
-                .thenCompose(opened -> calls.newGroupWaitMillis(timeout()))
-                .whenComplete((waitMillis, failure) -> {
+        calls.whenDone(
+                calls.urgent(new GroupRequest.Open(owner, instance, times.timeToLive().toMillis()), timeout())
+                        .thenApply(GroupAnswer::accepted)
+                        .thenCompose(opened -> calls.newGroupWaitMillis(timeout())),
+                (waitMillis, failure) -> {
                     if (closed) {
                         return;
                     } else if (failure != null) {
@@ -158,7 +159,7 @@ final class LeaseKeeper {
 
     private void renew(OwnerLease lease) {
         if (!lease.isValid()) {
-            watch(lease); // An error, such as a full heap, may have ended the other timer.
+            watch(lease);
             return;
         }
         renewLater(lease, sendRenewal(lease));
@@ -234,6 +235,18 @@ final class LeaseKeeper {
 
     private CompletableFuture<?> endInGroup(OwnerLease lease) {
         return calls.urgent(new GroupRequest.Close(lease.owner), timeout());
+    }
+
+    /** Ends the lease here and opens no other. In the group it expires, so the holders have time to stop. */
+    void fail(String reason) {
+        closed = true;
+        problem = reason;
+        OwnerLease lease = current;
+        if (lease != null) {
+            lease.end();
+        }
+        current = null;
+        wakeAwaiting();
     }
 
     /** Ends the lease here, which notifies the holders. Returns the step that ends it in the group. */

@@ -56,7 +56,9 @@ final class VirtualInstance {
         GroupLink link = number <= VirtualGroup.SIZE
                 ? new MemberLink(group.start(number, process).node, times, process)
                 : new VirtualRemoteLink(group, number, process, times);
-        this.client = new GroupClient("instance " + number, times, link, process, group::nextOwner);
+        this.client = new GroupClient("instance " + number, times, link, process, group::nextOwner, error -> {
+            throw new AssertionError(error);
+        });
     }
 
     void work(List<Operation<GroupRequest, GroupAnswer>> history) {

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of the transactional mode. It is a function of bytes, and runs no code of the user.
@@ -47,6 +48,8 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     private static final long MAX_REQUEST_BYTES = 32 << 20;
     private static final SessionReply<byte[]> APPLIED = new SessionReply.Done<>(new byte[] {1}, false);
     private static final SessionReply<byte[]> IGNORED = new SessionReply.Done<>(new byte[] {0}, false);
+
+    private volatile @Nullable Throwable threadError;
 
     /** Follows the state. All calls are on the thread of the state machine, and must be short. */
     interface Observer {
@@ -133,8 +136,18 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         return isForEvents(entry) || (kindOf(entry) != OUTCOME && sessions.freesSpace(entry));
     }
 
+    /** Makes the next entry fail the node, after an error in another thread of the member. Needs no memory. */
+    void fail(Throwable cause) {
+        threadError = cause;
+    }
+
     @Override
     public SessionReply<byte[]> apply(long index, long term, byte[] entry) {
+        Throwable error = threadError;
+        if (error != null) {
+            throw new IllegalStateException(
+                    "A thread of this object had an error, and the entry is not the cause. Restart the process", error);
+        }
         return switch (kindOf(entry)) {
             case 0 -> sessions.apply(index, term, entry);
             case OUTCOME -> applyOutcome(entry);

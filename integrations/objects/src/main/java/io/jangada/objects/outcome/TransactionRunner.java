@@ -248,7 +248,13 @@ public final class TransactionRunner {
         int size = entry.length;
         batch = new OutcomeBuilder();
         inFlight++;
-        leadership.propose(entry).whenComplete((reply, failure) -> ended(commands, size, reply, failure));
+        leadership.propose(entry).whenComplete((reply, failure) -> {
+            try {
+                ended(commands, size, reply, failure);
+            } catch (Error e) {
+                machine.fail(e);
+            }
+        });
     }
 
     private synchronized void ended(

@@ -50,6 +50,11 @@ public abstract class ForwardingReceiver implements MessageReceiver {
     }
 
     @Override
+    public void transportFailed(Throwable cause) {
+        receiver.transportFailed(cause);
+    }
+
+    @Override
     public void peerSending(NodeId peer) {
         receiver.peerSending(peer);
     }

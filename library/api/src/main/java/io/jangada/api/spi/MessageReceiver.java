@@ -69,6 +69,9 @@ public interface MessageReceiver {
      */
     default void notSent(Message message) {}
 
+    /** Called if the transport has stopped working, as after an error in its threads. The node then fails. */
+    default void transportFailed(Throwable cause) {}
+
     /** Answers a question of {@link Transport#ask}. The future fails if the node cannot answer. */
     default CompletableFuture<byte[]> answer(byte[] question) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("it answers no questions"));

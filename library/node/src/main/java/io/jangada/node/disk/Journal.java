@@ -198,6 +198,12 @@ public final class Journal extends SignalledWorker {
         checkpoints.plan(0);
     }
 
+    /** Ends all writing after an error in a shared round. Needs no memory. */
+    void abort(Throwable cause) {
+        failed = true;
+        inbox.crash(cause);
+    }
+
     private void fail(Throwable cause) {
         failed = true;
         inbox.failed(

@@ -64,13 +64,28 @@ public final class SharedJournal extends Rounds {
     }
 
     private void writeAndSync(int size, long nowNanos) {
-        List<Member> round = new ArrayList<>(size);
-        // A member cannot become ready again before it leaves its step, so this loop ends.
-        for (Member member = nextReady(); member != null; member = nextReady()) {
-            if (member.enter()) {
-                round.add(member);
+        var round = new ArrayList<Member>(size + 1);
+        try {
+            // A member cannot become ready again before it leaves its step, so this loop ends.
+            for (Member member = nextReady(); member != null; member = nextReady()) {
+                if (member.enter()) {
+                    round.add(member);
+                    // If this fails, no member has left the queue without being in the list.
+                    round.ensureCapacity(round.size() + 1);
+                }
             }
+            write(round, nowNanos);
+        } catch (Throwable e) {
+            // Without an iterator, because the heap may be full.
+            for (int i = 0; i < round.size(); i++) {
+                ((Journal) round.get(i).worker()).abort(e);
+                round.get(i).leaveIfCurrent();
+            }
+            throw e;
         }
+    }
+
+    private void write(List<Member> round, long nowNanos) {
         boolean wrote = false;
         for (Member member : round) {
             if (((Journal) member.worker()).writeQueued(nowNanos)) {

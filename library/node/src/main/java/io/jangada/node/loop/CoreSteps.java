@@ -23,6 +23,7 @@ import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.RequestErrors;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,7 @@ public final class CoreSteps implements Turn {
     private final UnaryOperator<Message> complete = this::complete;
     private final Consumer<Object> toDuty = this::passToDuty;
     private NodeConfig config;
+    private boolean failureReported;
     private long nowNanos;
 
     public CoreSteps(
@@ -245,14 +247,32 @@ public final class CoreSteps implements Turn {
         if (hasFailed()) {
             return;
         }
-        standing.failed(new Failure(what, cause));
+        report(new Failure(what, cause));
+    }
+
+    /** Stops the node and reports why, unless that is done. If the heap is full, a later call does it. */
+    void report(Failure why) {
+        if (failureReported) {
+            return;
+        }
+        failureReported = true;
+        try {
+            stop(Objects.requireNonNullElse(standing.failure(), why));
+        } catch (OutOfMemoryError e) {
+            failureReported = false;
+            throw e;
+        }
+    }
+
+    private void stop(Failure why) {
+        standing.failed(why);
         LOG.error(
                 inGroup("node {} has FAILED in term {} and takes no further part in its group: {}"),
                 status.raft().self(),
                 status.raft().term(),
-                what,
-                cause);
+                why.what(),
+                why.cause());
         executor.abandon(complete);
-        reports.healthChanged(Health.FAILED, cause);
+        reports.healthChanged(Health.FAILED, why.cause());
     }
 }

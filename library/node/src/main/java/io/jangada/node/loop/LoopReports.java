@@ -180,8 +180,8 @@ public final class LoopReports {
     /** Reports the end of the node, once for each state of health. */
     void healthChanged(Health current, @Nullable Throwable failure) {
         if (current != health) {
-            health = current;
             observers.publish(new NodeEvent.HealthChanged(current, failure));
+            health = current;
         }
     }
 

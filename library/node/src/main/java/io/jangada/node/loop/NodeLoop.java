@@ -89,10 +89,24 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     @Override
     public long runOnce(long nowNanos) {
+        try {
+            return step(nowNanos);
+        } catch (Throwable e) {
+            inbox.crash(e);
+            throw e;
+        }
+    }
+
+    private long step(long nowNanos) {
         long startNanos = reports.workStarts();
-        if (standing.failure() == null) {
+        Throwable crash = inbox.crashCause();
+        if (standing.failure() == null && crash != null) {
+            steps.report(Failure.ofThread(crash));
+        } else if (standing.failure() == null) {
             try {
                 turn();
+            } catch (OutOfMemoryError e) {
+                steps.report(Failure.ofThread(e));
             } catch (Throwable e) {
                 steps.fail(
                         "the protocol violated one of its invariants. This is a bug in Jangada: please report it with"
@@ -102,6 +116,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         }
         Failure why = standing.failure();
         if (why != null) {
+            steps.report(why);
             rejectEverything(why);
             return timers.checkCalls(clock.nanoTime());
         }
@@ -211,6 +226,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     }
 
     private void rejectEverything(Failure why) {
+        // With a full heap, this throws before a request has left its queue.
+        RaftException unused = why.toException();
         failRequests(why::toException);
         while (inbox.pollReport() != null || inbox.pollMessage() != null) {
             // A failed node ignores them.

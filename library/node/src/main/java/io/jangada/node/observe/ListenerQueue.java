@@ -57,7 +57,17 @@ final class ListenerQueue<E> {
             }
             busy = true;
         }
-        callbacks.execute(this::callAll);
+        try {
+            callbacks.execute(this::callAll);
+        } catch (OutOfMemoryError e) {
+            pause();
+            throw e;
+        }
+    }
+
+    /** Lets the next offer continue with the waiting values. */
+    private synchronized void pause() {
+        busy = false;
     }
 
     private void callAll() {
@@ -65,16 +75,24 @@ final class ListenerQueue<E> {
             try {
                 listener.accept(next);
             } catch (Throwable e) {
-                LOG.warn(
-                        inGroup("{} threw an exception on {}; it will be called again at the next event"),
-                        name,
-                        next,
-                        e);
+                warn(next, e);
             }
         }
         long missed = takeUnreported();
         if (missed > 0) {
             LOG.warn(inGroup("{} was too slow and has missed {} events; let it return sooner"), name, missed);
+        }
+    }
+
+    private void warn(E value, Throwable cause) {
+        try {
+            LOG.warn(
+                    inGroup("{} threw an exception on {}; it will be called again at the next event"),
+                    name,
+                    value,
+                    cause);
+        } catch (OutOfMemoryError e) {
+            // The next values matter more than this line.
         }
     }
 

@@ -26,6 +26,7 @@ public final class PublishedStatus {
     private final Executor callbacks;
     private volatile NodeStatus latest;
     private volatile @Nullable StateComparison divergence;
+    private volatile @Nullable Throwable crash;
 
     /** The part of the status that each step changes. */
     private volatile RaftStatus raft;
@@ -49,16 +50,22 @@ public final class PublishedStatus {
     }
 
     private NodeStatus withDisk(NodeStatus status, DiskStatus measured) {
+        Throwable cause = status.health() == Health.RUNNING ? crash : null;
         return new NodeStatus(
-                status.health(),
+                cause == null ? status.health() : Health.FAILED,
                 raft,
                 appliedIndex.getAsLong(),
-                status.failure(),
+                cause == null ? status.failure() : cause,
                 measured,
                 status.removed(),
                 status.rejectedBy(),
                 status.waitingFor(),
                 divergence);
+    }
+
+    /** Makes the status show a failure before the loop has published it. Needs no memory. */
+    public void crashed(@Nullable Throwable cause) {
+        crash = cause;
     }
 
     /** Sets the divergence, and calls the listeners. */

@@ -84,6 +84,8 @@ public final class Inbox<R> {
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicReference<@Nullable RestoreRequest> restore = new AtomicReference<>();
     private final Signal signal = new Signal();
+    private final Signal onCrash = new Signal();
+    private volatile @Nullable Throwable crash;
 
     public Inbox(int capacity) {
         this(capacity, null, () -> 0);
@@ -211,6 +213,25 @@ public final class Inbox<R> {
 
     public void failed(String what, Throwable cause) {
         report(new Failed(what, cause));
+    }
+
+    /** Fails the node because of an error that the thread could not handle. Needs no memory, for a full heap. */
+    public void crash(Throwable cause) {
+        if (crash == null) {
+            crash = cause;
+            onCrash.raise();
+            signal.raise();
+        }
+    }
+
+    /** Returns the cause of {@link #crash}, or null. */
+    public @Nullable Throwable crashCause() {
+        return crash;
+    }
+
+    /** Sets an action that follows a {@link #crash}. It must need no memory. */
+    public void onCrash(Runnable action) {
+        onCrash.connect(action);
     }
 
     public void report(Report report) {

@@ -79,6 +79,11 @@ public record InboxReceiver(
     }
 
     @Override
+    public void transportFailed(Throwable cause) {
+        inbox.crash(cause);
+    }
+
+    @Override
     public void peerSending(NodeId peer) {
         inbox.event(new Event.PeerSending(peer));
     }

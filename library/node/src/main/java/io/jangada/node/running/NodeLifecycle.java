@@ -14,8 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Starts and stops the threads of a node, and fails the requests that arrive too late. Thread-safe. */
@@ -37,6 +37,10 @@ public final class NodeLifecycle<R> {
         this.rounds = new Rounds(parts.loop().roleName(), parts.clock());
         rounds.add(parts.loop(), parts.callbacks().group(), parts.clock(), Rounds.Placement.IN_ROUNDS)
                 .start();
+        parts.inbox().onCrash(() -> {
+            parts.standing().status().crashed(parts.inbox().crashCause());
+            parts.background().wake();
+        });
     }
 
     public List<Worker> workers() {
@@ -50,19 +54,31 @@ public final class NodeLifecycle<R> {
      */
     public void startThreads(@Nullable ScheduledExecutorService loopExecutor) {
         String name = "jangada-" + parts.self() + "-";
-        start(
-                () -> parts.callbacks().start(name + "callbacks"),
-                worker -> worker == rounds && loopExecutor != null
-                        ? new ExecutorRunner(worker, parts.clock(), loopExecutor)
-                        : new WorkerThread(worker, parts.clock(), name + worker.roleName()));
+        start(() -> parts.callbacks().start(name + "callbacks"), (worker, earlier) -> {
+            if (worker == rounds && loopExecutor != null) {
+                return new ExecutorRunner(worker, parts.clock(), loopExecutor, parts.inbox()::crash);
+            }
+            Worker steps = worker == parts.background() && earlier.get(rounds) instanceof ExecutorRunner loop
+                    ? new LoopStandby(guarded(worker), parts.background()::wake, parts.inbox(), loop)
+                    : guarded(worker);
+            return new WorkerThread(steps, parts.clock(), name + worker.roleName());
+        });
+    }
+
+    private Worker guarded(Worker worker) {
+        if (worker == parts.applier()) {
+            return new GuardedWorker(worker, parts.inbox(), parts.applier()::failAll);
+        }
+        return new GuardedWorker(
+                worker, parts.inbox(), worker == parts.snapshots() ? parts.snapshots()::failAll : null);
     }
 
     public void startOn(SharedThreads pool) {
         int lane = pool.nextLane();
         start(
                 () -> parts.callbacks().startOn(pool.callbacks()),
-                worker -> pool.runnerFor(
-                        worker == rounds ? rounds.release() : worker,
+                (worker, earlier) -> pool.runnerFor(
+                        worker == rounds ? rounds.release() : guarded(worker),
                         kindOf(worker),
                         parts.clock(),
                         parts.callbacks().group(),
@@ -82,7 +98,9 @@ public final class NodeLifecycle<R> {
         return worker == parts.background() ? SharedThreads.Kind.CATCH_UP : SharedThreads.Kind.SNAPSHOT;
     }
 
-    private synchronized void start(Runnable startCallbacks, Function<Worker, WorkerRunner> runnerFor) {
+    /** @param runnerFor gets a worker, and the runners of the previous workers */
+    private synchronized void start(
+            Runnable startCallbacks, BiFunction<Worker, Map<Worker, WorkerRunner>, WorkerRunner> runnerFor) {
         if (closed || !runners.isEmpty()) {
             throw new IllegalStateException(
                     "node " + parts.self() + " has already been started or closed; assemble a new node to start again");
@@ -94,7 +112,7 @@ public final class NodeLifecycle<R> {
         Map<Worker, WorkerRunner> created = new LinkedHashMap<>();
         for (Worker worker : workers()) {
             WorkerRunner shared = worker == parts.journal() ? parts.journal().sharedRunner() : null;
-            created.put(worker, shared != null ? shared : runnerFor.apply(worker));
+            created.put(worker, shared != null ? shared : runnerFor.apply(worker, created));
         }
         runners = created;
         created.values().forEach(WorkerRunner::start);

@@ -10,12 +10,14 @@ import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.life.Standing;
 import io.jangada.node.loop.NodeLoop;
 import io.jangada.node.request.AppendListeners;
+import io.jangada.node.request.Inbox;
 import io.jangada.node.thread.CallbackExecutor;
 
 /** The workers of a node, and the parts that run its callbacks. */
 public record NodeParts<R>(
         NodeId self,
         NodeLoop<R> loop,
+        Inbox<R> inbox,
         Standing standing,
         CallWatchdog watchdog,
         Journal journal,

@@ -3,17 +3,24 @@ package io.jangada.node.thread;
 import io.jangada.api.spi.Clock;
 import io.jangada.node.Worker;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a worker that never blocks on the only thread of an executor, which also has other work. */
+/**
+ * Runs a worker that never blocks on the only thread of an executor, which also has other work.
+ *
+ * <p>Each task needs memory, and the executor can end. So this runner reports an error, and relies on another thread
+ * to {@link #takeOver}.
+ */
 public final class ExecutorRunner implements WorkerRunner {
     private final Worker worker;
     private final Clock clock;
     private final ScheduledExecutorService executor;
+    private final Consumer<Throwable> onError;
     private final Runnable step = this::step;
     private final Runnable afterStep = this::afterStep;
 
@@ -22,11 +29,12 @@ public final class ExecutorRunner implements WorkerRunner {
 
     private volatile boolean signalled;
     private volatile boolean stopping;
-    private volatile @Nullable Thread running;
+    private final AtomicReference<@Nullable Thread> running = new AtomicReference<>();
     private @Nullable Future<?> timer;
     private long timerNanos;
 
-    public ExecutorRunner(Worker worker, Clock clock, ScheduledExecutorService executor) {
+    public ExecutorRunner(Worker worker, Clock clock, ScheduledExecutorService executor, Consumer<Throwable> onError) {
+        this.onError = onError;
         this.worker = worker;
         this.clock = clock;
         this.executor = executor;
@@ -46,15 +54,36 @@ public final class ExecutorRunner implements WorkerRunner {
         if (busy.compareAndSet(false, true)) {
             try {
                 executor.execute(step);
-            } catch (RejectedExecutionException e) {
-                // The executor ends after the node is closed, and a closed node fails its requests without a step.
-                stop();
+            } catch (Throwable e) {
+                failed(e);
             }
         }
     }
 
+    private void failed(Throwable cause) {
+        // The executor ends after the node is closed, and a closed node fails its requests without a step.
+        if (!stopping) {
+            onError.accept(cause);
+        }
+    }
+
+    /** Runs a step on the calling thread, and redirects the worker's signals. Returns the time of the next step. */
+    public long takeOver(long nowNanos, Runnable signal) {
+        if (!running.compareAndSet(null, Thread.currentThread())) {
+            return nowNanos + RETRY_NANOS;
+        }
+        try {
+            worker.onWork(signal);
+            return stopping ? Long.MAX_VALUE : worker.runOnce(nowNanos);
+        } finally {
+            running.set(null);
+        }
+    }
+
     private void step() {
-        running = Thread.currentThread();
+        if (!running.compareAndSet(null, Thread.currentThread())) {
+            return;
+        }
         try {
             if (!stopping) {
                 signalled = false;
@@ -62,8 +91,10 @@ public final class ExecutorRunner implements WorkerRunner {
                 wakeAt(worker.runOnce(nowNanos), nowNanos);
                 executor.execute(afterStep);
             }
+        } catch (Throwable e) {
+            failed(e);
         } finally {
-            running = null;
+            running.set(null);
         }
     }
 
@@ -72,7 +103,11 @@ public final class ExecutorRunner implements WorkerRunner {
         busy.set(false);
         if (signalled && !stopping && busy.compareAndSet(false, true)) {
             // An event loop reads its sockets before a scheduled task, but not between tasks that submit each other.
-            executor.schedule(step, 0, TimeUnit.NANOSECONDS);
+            try {
+                executor.schedule(step, 0, TimeUnit.NANOSECONDS);
+            } catch (Throwable e) {
+                failed(e);
+            }
         }
     }
 
@@ -104,6 +139,6 @@ public final class ExecutorRunner implements WorkerRunner {
 
     @Override
     public @Nullable Thread thread() {
-        return running;
+        return running.get();
     }
 }

@@ -43,6 +43,8 @@ final class GrowingExecutor implements Executor {
             }
             return;
         }
+        // With a full heap, threads can end without a replacement.
+        threads.prestartCoreThread();
         long completed = threads.getCompletedTaskCount();
         if (completed == previouslyCompleted && size < maxThreads) {
             growTo(Math.min(2 * size, maxThreads));

@@ -103,8 +103,13 @@ public class Rounds extends SignalledWorker {
         int left = size;
         try (GroupScope scope = GroupScope.enter(null)) {
             for (Member member = nextReady(); member != null; member = --left > 0 ? nextReady() : null) {
-                scope.switchTo(member.group);
-                member.step(nowNanos);
+                try {
+                    scope.switchTo(member.group);
+                    member.step(nowNanos);
+                } catch (Throwable e) {
+                    member.postpone();
+                    throw e;
+                }
             }
         }
     }
@@ -281,18 +286,35 @@ public class Rounds extends SignalledWorker {
 
         private boolean dispatch() {
             Executor executor = placement.executorFor(recentNanos);
-            if (executor == null) {
-                ready.add(this);
-                return true;
+            try {
+                if (executor == null) {
+                    ready.add(this);
+                    return true;
+                }
+                executor.execute(this::stepAlone);
+            } catch (OutOfMemoryError e) {
+                postpone();
             }
-            executor.execute(this::stepAlone);
             return false;
         }
 
+        /** Replaces a step that could not begin by a deadline. Needs no memory. */
+        private void postpone() {
+            if (state.compareAndSet(READY, IDLE)) {
+                setDeadline(this, clock.nanoTime() + RETRY_NANOS);
+            }
+            wake();
+        }
+
         private void stepAlone() {
-            GroupScope.run(group, () -> step(clock.nanoTime()));
-            if (worker instanceof Outbox.User) {
-                outbox.handOver();
+            try {
+                GroupScope.run(group, () -> step(clock.nanoTime()));
+                if (worker instanceof Outbox.User) {
+                    outbox.handOver();
+                }
+            } catch (Throwable e) {
+                postpone();
+                throw e;
             }
         }
 
@@ -302,7 +324,7 @@ public class Rounds extends SignalledWorker {
             }
             boolean measures = placement != Placement.IN_ROUNDS;
             long nowNanos = measures || !ownClock.equals(clock) ? ownClock.nanoTime() : roundNanos;
-            long nextNanos = Long.MAX_VALUE;
+            long nextNanos = nowNanos + RETRY_NANOS;
             try {
                 nextNanos = worker.runOnce(nowNanos);
             } finally {
@@ -320,13 +342,15 @@ public class Rounds extends SignalledWorker {
             }
         }
 
-        /** Begins a step. Returns false if the member is stopped. */
+        /** Begins a step. Returns false if the member is stopped, or if this step was postponed. */
         public boolean enter() {
             // The thread rarely changes, and each write to this old object costs the garbage collector time.
-            if (!Thread.currentThread().equals(latestThread)) {
+            if (!Thread.currentThread().equals(latestThread) && state.get() == READY) {
                 latestThread = Thread.currentThread();
             }
-            state.set(RUNNING);
+            if (!state.compareAndSet(READY, RUNNING)) {
+                return false;
+            }
             if (stopping) {
                 state.set(IDLE);
                 return false;
@@ -342,6 +366,13 @@ public class Rounds extends SignalledWorker {
             }
             if (state.getAndSet(IDLE) == RUNNING_AND_READY) {
                 run();
+            }
+        }
+
+        /** Ends the step, unless the calling thread has already ended it. */
+        public void leaveIfCurrent() {
+            if (isCurrent()) {
+                leave(Long.MAX_VALUE);
             }
         }
 

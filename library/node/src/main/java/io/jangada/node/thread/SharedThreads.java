@@ -10,7 +10,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,17 +39,15 @@ public final class SharedThreads {
     private final AtomicInteger nodes = new AtomicInteger();
 
     /** The timer of the workers that never run in rounds. */
-    private final Rounds alarms = new Rounds("timer", Clock.SYSTEM);
+    private final Alarms alarms = new Alarms();
 
     private final List<GrowingExecutor> growing = new ArrayList<>();
-    private final ScheduledThreadPoolExecutor timer;
+    private final WorkerThread timer;
     private final GrowingExecutor userCode;
 
     private SharedThreads(String name, int userThreads) {
-        timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, name + "-timer"));
-        timer.setRemoveOnCancelPolicy(true);
+        timer = new WorkerThread(alarms, Clock.SYSTEM, name + "-timer");
         userCode = growing(name + "-user", userThreads, CHECK_MILLIS);
-        new ExecutorRunner(alarms, Clock.SYSTEM, timer).start();
     }
 
     /** Starts a pool whose threads have names that begin with this one. */
@@ -63,6 +60,7 @@ public final class SharedThreads {
         pool.executors.put(Kind.SNAPSHOT, pool.growing(name + "-snapshot", slow, SLOW_CHECK_MILLIS));
         pool.executors.put(Kind.CATCH_UP, pool.growing(name + "-catch-up", slow, SLOW_CHECK_MILLIS));
         pool.executors.put(Kind.USER, pool.growing(name + "-user-quick", disks, CHECK_MILLIS));
+        pool.timer.start();
         return pool;
     }
 
@@ -73,6 +71,7 @@ public final class SharedThreads {
         for (Kind kind : Kind.values()) {
             pool.executors.put(kind, guarded);
         }
+        pool.timer.start();
         return pool;
     }
 
@@ -81,13 +80,12 @@ public final class SharedThreads {
         for (int i = 0; i < count; i++) {
             lanes.add(new Lane(new Rounds(name, Clock.SYSTEM), threads));
         }
-        timer.scheduleWithFixedDelay(
-                () -> lanes.forEach(Lane::relieve), STUCK_CHECK_MILLIS, STUCK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        alarms.checks.add(new Check(() -> lanes.forEach(Lane::relieve), STUCK_CHECK_MILLIS));
     }
 
     private GrowingExecutor growing(String name, int threads, long checkMillis) {
         GrowingExecutor executor = new GrowingExecutor(threads, MAX_THREADS, named(name));
-        timer.scheduleWithFixedDelay(executor::adapt, checkMillis, checkMillis, TimeUnit.MILLISECONDS);
+        alarms.checks.add(new Check(executor::adapt, checkMillis));
         growing.add(executor);
         return executor;
     }
@@ -141,10 +139,51 @@ public final class SharedThreads {
 
     /** Ends each thread after its current step. */
     public void close() {
-        timer.shutdownNow();
+        timer.stop();
         loops.forEach(Lane::close);
         appliers.forEach(Lane::close);
         growing.forEach(GrowingExecutor::close);
+    }
+
+    /** Rounds that also run the periodic checks. As members, these would cause a search of all deadlines each time. */
+    private static final class Alarms extends Rounds {
+        final List<Check> checks = new ArrayList<>();
+
+        Alarms() {
+            super("timer", Clock.SYSTEM);
+        }
+
+        @Override
+        public long runOnce(long nowNanos) {
+            long nextNanos = super.runOnce(nowNanos);
+            for (Check check : checks) {
+                nextNanos = Math.min(nextNanos, check.runIfDue(nowNanos));
+            }
+            return nextNanos;
+        }
+    }
+
+    private static final class Check {
+        private final Runnable action;
+        private final long pauseNanos;
+        private long dueNanos = Long.MIN_VALUE;
+
+        Check(Runnable action, long pauseMillis) {
+            this.action = action;
+            this.pauseNanos = TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+        }
+
+        /** Returns the time of the next run. */
+        long runIfDue(long nowNanos) {
+            if (nowNanos >= dueNanos) {
+                try {
+                    action.run();
+                } finally {
+                    dueNanos = Clock.SYSTEM.nanoTime() + pauseNanos;
+                }
+            }
+            return dueNanos;
+        }
     }
 
     /** The thread of some rounds. If a step blocks while other work waits, a new thread continues the rounds. */
@@ -165,6 +204,7 @@ public final class SharedThreads {
             if (!closed && rounds.isStuck()) {
                 thread.stop();
                 rounds.disperse();
+                // If this fails, the rounds stay stuck, so a later check tries again.
                 thread = new WorkerThread(rounds, Clock.SYSTEM, threads);
                 thread.start();
             }

@@ -12,8 +12,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link ExecutorRunner} shares the thread of the network, and lets it serve the sockets between two steps.
  *   <li>{@link Rounds.Member} shares the rounds of a thread with other groups, or runs on any thread of a pool.
  * </ul>
+ *
+ * <p>No error ends a runner, not even a full heap. If a step throws or cannot be started, another one follows.
  */
 public interface WorkerRunner {
+    /** The longest time from a step that has thrown to the next step. */
+    long RETRY_NANOS = 100_000_000;
 
     void start();
 

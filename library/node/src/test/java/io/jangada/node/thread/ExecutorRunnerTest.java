@@ -3,7 +3,9 @@ package io.jangada.node.thread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Worker;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class ExecutorRunnerTest {
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
     private final Semaphore steps = new Semaphore(0);
+    private final CompletableFuture<Throwable> error = new CompletableFuture<>();
     private Runnable signal = () -> {};
     private volatile long delayNanos = TimeUnit.HOURS.toNanos(1);
 
@@ -37,7 +40,7 @@ class ExecutorRunnerTest {
                 signal = callback;
             }
         };
-        ExecutorRunner runner = new ExecutorRunner(worker, System::nanoTime, executor);
+        ExecutorRunner runner = new ExecutorRunner(worker, System::nanoTime, executor, error::complete);
         runner.start();
         return runner;
     }
@@ -54,6 +57,21 @@ class ExecutorRunnerTest {
             assertThat(steps.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
             signal.run();
         }
+    }
+
+    @Test
+    void anotherThreadTakesOverAfterTheEndOfTheExecutor() throws Exception {
+        ExecutorRunner runner = start(nowNanos -> 7);
+        steps.acquire();
+        executor.shutdown();
+        assertThat(executor.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+        signal.run();
+        assertThat(error.get(60, TimeUnit.SECONDS)).isInstanceOf(RejectedExecutionException.class);
+
+        Semaphore signals = new Semaphore(0);
+        assertThat(runner.takeOver(0, signals::release)).isEqualTo(7);
+        signal.run();
+        assertThat(signals.availablePermits()).isOne();
     }
 
     @Test

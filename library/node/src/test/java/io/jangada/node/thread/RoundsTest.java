@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.Worker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class RoundsTest {
@@ -83,6 +84,23 @@ class RoundsTest {
         outbox.send(() -> calls.add("second"));
         outbox.handOver();
         assertThat(calls).containsExactly("first", "second");
+    }
+
+    @Test
+    void aStepThatAFullHeapPreventsFollowsLater() {
+        boolean[] full = {true};
+        Executor executor = task -> {
+            if (full[0]) {
+                throw new OutOfMemoryError("planned");
+            }
+            task.run();
+        };
+        loops.add(new Sender("a"), null, () -> 0, nanos -> executor).start();
+        full[0] = false;
+
+        loops.runOnce(loops.runOnce(0));
+
+        assertThat(calls).containsExactly("step a", "send a");
     }
 
     @Test
