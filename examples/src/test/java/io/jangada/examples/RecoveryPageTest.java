@@ -8,7 +8,6 @@ import io.jangada.api.RaftNode;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.SnapshotMeta;
 import io.jangada.ports.FreePorts;
 import io.jangada.storage.ForcedMembership;
 import io.jangada.storage.LogIdentity;
@@ -52,22 +51,13 @@ final class RecoveryPageTest {
         return node.propose(command.getBytes(StandardCharsets.UTF_8)).get(30, TimeUnit.SECONDS);
     }
 
-    // [export
-    static void export(RaftNode<?> node, Path backup) throws IOException {
-        SnapshotMeta taken = node.takeSnapshot().join();
-        try (InputStream snapshot = node.exportSnapshot(taken)) {
-            Files.copy(snapshot, backup);
+    // [rollBack
+    static Path rollBack(RaftNode<?> leader, Path backup) throws IOException {
+        try (InputStream content = Files.newInputStream(backup)) {
+            return leader.rollBack(content, Duration.ofMinutes(5));
         }
     }
-    // export]
-
-    // [restore
-    static void restore(RaftNode<?> leader, Path backup) throws IOException {
-        try (InputStream snapshot = Files.newInputStream(backup)) {
-            leader.restoreSnapshot(snapshot, Duration.ofMinutes(5));
-        }
-    }
-    // restore]
+    // rollBack]
 
     // [create
     static void create(Path directory, NodeId self, Map<NodeId, MemberInfo> voters, Path backup) throws IOException {
@@ -100,9 +90,9 @@ final class RecoveryPageTest {
         Path data = folder.resolve("map-1");
         try (RaftNode<String> node = start(new ReplicatedMap(), data)) {
             assertThat(propose(node, "a=1")).isEmpty();
-            export(node, backup);
+            node.backup(backup);
             assertThat(propose(node, "a=2")).isEqualTo("1");
-            restore(node, backup);
+            assertThat(rollBack(node, backup)).exists();
             assertThat(propose(node, "a=3")).isEqualTo("1");
         }
         inspect(data);
@@ -121,6 +111,6 @@ final class RecoveryPageTest {
 
     @Test
     void thePagesShowThisCode() throws IOException {
-        PageCode.requireShown("RecoveryPageTest", 5, "snapshots-and-backups.md", "recovery.md");
+        PageCode.requireShown("RecoveryPageTest", 4, "snapshots-and-backups.md", "recovery.md");
     }
 }

@@ -253,7 +253,7 @@ public final class Jangada<R extends @Nullable Object> {
      *
      * <p>The group continues after the index of the backup, and skips a million terms.
      *
-     * @param backup the output of {@link RaftNode#exportSnapshot} or {@link io.jangada.storage.PortableSnapshot#write}
+     * @param backup the output of {@link RaftNode#backup} or {@link io.jangada.storage.PortableSnapshot#write}
      */
     public Jangada<R> initialState(Path backup) {
         stores.initialState = requireNonNull(backup, "backup");

@@ -5,9 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
-import io.jangada.api.NodeStatus;
 import io.jangada.api.Observation;
-import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.api.spi.SnapshotStore;
@@ -15,11 +13,10 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.LocalNode;
-import io.jangada.node.Restore;
-import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -87,39 +84,38 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     }
 
     @Override
+    public SnapshotMeta backup(Path file) throws IOException {
+        return backups().write(file);
+    }
+
+    @Override
+    public CompletableFuture<InputStream> openBackup() {
+        return backups().open();
+    }
+
+    @Override
+    public SnapshotMeta rescueState(Path file) throws IOException {
+        return backups().rescue(file);
+    }
+
+    @Override
     public InputStream exportSnapshot(SnapshotMeta snapshot) {
-        NodeStatus status = status();
-        if (status.isSuspect(status.raft().self())) {
-            throw new SnapshotFailedException("Cannot export the snapshot: " + status.divergence(), null);
-        }
-        InputStream content =
-                PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"), group().orElse(GroupId.FIRST));
-        return new InputStream() {
-            @Override
-            public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-            }
+        requireNonNull(snapshot, "snapshot");
+        return NodeBackups.await(openBackup());
+    }
 
-            @Override
-            public int read(byte[] target, int from, int length) throws IOException {
-                try {
-                    return content.read(target, from, length);
-                } catch (IOException e) {
-                    throw GroupErrors.named(group().orElse(null), e);
-                }
-            }
-
-            @Override
-            public void close() throws IOException {
-                content.close();
-            }
-        };
+    @Override
+    public Path rollBack(InputStream backup, Duration timeout) throws IOException {
+        return new Rollback(backups(), requireNonNull(backup, "backup")).run(timeout);
     }
 
     @Override
     public void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
-        Restore.run(node, PortableSnapshot.asBackup(exported, group().orElse(GroupId.FIRST)), timeout);
+        rollBack(requireNonNull(exported, "exported"), timeout);
+    }
+
+    private NodeBackups backups() {
+        return new NodeBackups(node, snapshots);
     }
 
     /** Starts the leadership transfer of {@link #close}, so that the transfers of many nodes overlap. */

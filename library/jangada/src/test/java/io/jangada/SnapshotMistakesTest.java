@@ -6,12 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
-import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -326,22 +324,5 @@ class SnapshotMistakesTest {
         OneFile restarted = new OneFile(live);
         restarted.released.complete(true);
         assertThat(restarted.readOn(nodes.restart(restarted))).isEqualTo(expected);
-    }
-
-    @Test
-    void theBackupOfAnotherGroupIsRestoredWithAWarning() throws Exception {
-        RaftNode<String> source = nodes.restart(new Text());
-        source.propose(bytes("a")).join();
-        try (RaftHost host = nodes.host(1).network(new LocalNetwork()).start();
-                InputStream backup = Files.newInputStream(nodes.export(source));
-                LogLines log = new LogLines("io.jangada")) {
-            RaftNode<String> target =
-                    RealRig.group(host, new GroupId(7), new Text()).start();
-            target.readBarrier().join();
-            target.restoreSnapshot(backup, Duration.ofMinutes(1));
-
-            log.await("group 7 restores the backup of another group");
-            assertThat(target.propose(bytes("b")).join()).isEqualTo("ab");
-        }
     }
 }

@@ -58,7 +58,7 @@ record AdminActions(
     private static final Duration STEP = Duration.ofSeconds(5);
 
     private static final Set<Action> ONLY_READS =
-            Set.of(Action.STATUS, Action.MEMBERS, Action.CHECK_CREATE, Action.CHECK_RESTORE);
+            Set.of(Action.STATUS, Action.MEMBERS, Action.CHECK_CREATE, Action.CHECK_RESTORE, Action.CHECK_ROLLBACK);
     private static final MembershipAt NO_MEMBERS = new MembershipAt(0, Membership.NONE);
     private static final String DONE = "done";
 
@@ -143,9 +143,9 @@ record AdminActions(
             case DRAIN -> drain();
             case RESUME -> resume();
             case SNAPSHOT -> snapshot(node(group));
-            case CHECK_RESTORE -> checkRestore(node(group), 0);
+            case CHECK_RESTORE, CHECK_ROLLBACK -> checkRestore(node(group), 0);
             case RESTORE -> restore(request, connection);
-            case DOWNLOAD -> node(group).exportSnapshot(snapshot(compared(node(group))));
+            case DOWNLOAD -> environment.await(node(group).openBackup());
             case CHECK_CREATE -> checkCreate(group, request.number());
             case CREATE -> create(request, connection);
             case JOIN -> join(group);
@@ -255,12 +255,6 @@ record AdminActions(
         return DONE;
     }
 
-    /** A suspect exports nothing. A comparison that cannot run, as on a full disk, must not prevent a backup. */
-    private RaftNode<?> compared(RaftNode<?> node) {
-        environment.await(node.compareStates(LONG_CALL).handle((result, failure) -> DONE));
-        return node;
-    }
-
     private SnapshotMeta snapshot(RaftNode<?> node) {
         environment.await(node.readBarrier());
         return environment.await(node.takeSnapshot());
@@ -321,11 +315,12 @@ record AdminActions(
             receive(request, connection, Channels.newOutputStream(file));
             RaftNode<?> node = node(request.group());
             checkRestore(node, request.guardOrNone().ifIdentity());
-            environment.restore(node, new BufferedInputStream(Channels.newInputStream(file.position(0))));
+            Path saved = environment.restore(node, new BufferedInputStream(Channels.newInputStream(file.position(0))));
             if (node.status().divergence() != null) {
-                compared(node); // Only a comparison clears the suspects.
+                // Only a comparison clears the suspects.
+                environment.await(node.compareStates(LONG_CALL).handle((result, failure) -> DONE));
             }
-            return DONE;
+            return saved.toString();
         }
     }
 

@@ -4,6 +4,7 @@ import io.jangada.api.RaftNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -33,8 +34,8 @@ interface AdminEnvironment {
         return result.join();
     }
 
-    default void restore(RaftNode<?> leader, InputStream backup) throws IOException {
-        leader.restoreSnapshot(backup, AdminActions.LONG_CALL);
+    default Path restore(RaftNode<?> leader, InputStream backup) throws IOException {
+        return leader.rollBack(backup, AdminActions.LONG_CALL);
     }
 
     /**

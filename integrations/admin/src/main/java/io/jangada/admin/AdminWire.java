@@ -57,6 +57,8 @@ final class AdminWire {
         DOWNLOAD,
         // The check comes first, so that no upload hides a rejection.
         CHECK_RESTORE,
+        // Release 0.7.0 saves nothing before a rollback, and rejects this name of the same check.
+        CHECK_ROLLBACK,
         RESTORE,
         CHECK_CREATE,
         CREATE,

@@ -9,6 +9,7 @@ import io.jangada.admin.AdminWire.Step;
 import io.jangada.api.GroupId;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,22 +219,26 @@ public final class GroupAdmin {
     }
 
     /**
-     * Replaces the state of a running group by a backup. The members stay. This is never repeated automatically,
-     * because each repetition discards the commands since the previous one.
+     * Replaces the state of a running group by one of its own backups, as {@link io.jangada.api.RaftNode#rollBack}
+     * does. This is never repeated automatically, because each repetition replaces the commands since the previous one.
+     *
+     * @return the file with the previous state, and the endpoint whose machine has it
      */
-    public void rollBack(GroupId group, Path backup) {
+    public String rollBack(GroupId group, Path backup) {
         long bytes = BackupFiles.sizeOfIntact(backup);
-        Runnable restore = environment.repeat(BRIEFLY, () -> {
+        Supplier<String> restore = environment.repeat(BRIEFLY, () -> {
             GroupSurvey survey = survey(group);
             Guard same = new Guard(0, 0, survey.members().membership().identity());
             survey.holders().forEach(host -> GroupSurvey.requireSpace(host.id(), host.usableBytes(), 3 * bytes));
-            survey.askGroup(Request.of(Action.CHECK_RESTORE, group));
+            survey.askGroup(Request.of(Action.CHECK_ROLLBACK, group));
             Request request =
                     Request.of(Action.RESTORE, group, List.of(), bytes).with(same);
-            return () -> calls.call(survey.holders().get(0).endpoint(), request, backup, nothing -> {});
+            String leader = survey.holders().get(0).endpoint();
+            return () -> SafeText.escape(
+                            calls.call(leader, request, backup, nothing -> {}).as(String.class)) + " at " + leader;
         });
         try {
-            restore.run();
+            return restore.get();
         } catch (AdminException e) {
             throw new AdminException("The rollback of group " + group + " is not confirmed: " + e.getMessage(), false);
         }

@@ -192,7 +192,7 @@ record GroupSurvey(
                         "Cannot create group " + group + ": host " + host.id()
                                 + " has a group with this id, on the hosts "
                                 + known.members()
-                                + ". Use another id, or replace its state with 'jangada group rollback'."
+                                + ". Use another id, or 'jangada group rollback' with one of its own backups."
                                 + " If the creation of that group is unfinished,"
                                 + " repeat it with the same hosts and backup, or remove the group",
                         false);

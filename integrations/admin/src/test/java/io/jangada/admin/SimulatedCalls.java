@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -86,10 +87,11 @@ record SimulatedCalls(String operator, SimulatedTime time, List<SimulatedHost> h
             }
 
             @Override
-            public void restore(RaftNode<?> leader, InputStream backup) {
+            public Path restore(RaftNode<?> leader, InputStream backup) {
                 await(requireNonNull(machine.local)
                         .restore(PortableSnapshot.asBackup(backup), Runnable::run, Duration.ofMinutes(1))
                         .future());
+                return Path.of("unsaved");
             }
         };
         MemorySocket socket = new MemorySocket();

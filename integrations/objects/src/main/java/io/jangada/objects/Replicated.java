@@ -338,7 +338,7 @@ public final class Replicated<S> implements AutoCloseable {
          * {@link Jangada#initialState}. It keeps the undelivered events with their ids, and starts no member. It never
          * replaces or deletes a file, and leaves no partial one under the name {@code converted}.
          *
-         * @param backup the output of {@link RaftNode#exportSnapshot} for an object from {@link Replicated#builder}
+         * @param backup the output of {@link RaftNode#backup} for an object from {@link Replicated#builder}
          * @param converted the new file. It may exist if it has the same content
          * @throws IOException if a file cannot be used, or if the data does not fit these classes
          * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}

@@ -8,6 +8,7 @@ import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +122,26 @@ public abstract class ForwardingNode<R extends @Nullable Object> implements Raft
     @Override
     public Optional<SnapshotMeta> newestSnapshot() {
         return node.newestSnapshot();
+    }
+
+    @Override
+    public SnapshotMeta backup(Path file) throws IOException {
+        return node.backup(file);
+    }
+
+    @Override
+    public CompletableFuture<InputStream> openBackup() {
+        return node.openBackup();
+    }
+
+    @Override
+    public SnapshotMeta rescueState(Path file) throws IOException {
+        return node.rescueState(file);
+    }
+
+    @Override
+    public Path rollBack(InputStream backup, Duration timeout) throws IOException {
+        return node.rollBack(backup, timeout);
     }
 
     @Override

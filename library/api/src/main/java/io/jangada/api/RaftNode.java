@@ -8,6 +8,7 @@ import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <ul>
- *   <li><strong>Threads</strong>: all methods are thread-safe. All except {@link #close} and {@link #restoreSnapshot}
- *       return at once. Futures complete on threads of the node, so a dependent action must not block, least of all to
- *       wait for this node.
+ *   <li><strong>Threads</strong>: all methods are thread-safe. All return at once, except {@link #close} and those that
+ *       save or restore a backup without a future. Futures complete on threads of the node, so a dependent action must
+ *       not block, least of all to wait for this node.
  *   <li><strong>Errors</strong>: a future fails with a {@link io.jangada.api.error.RaftException}. Its method
  *       {@link io.jangada.api.error.RaftException#safeToRetry safeToRetry} returns whether to send the same request
  *       again.
@@ -253,13 +254,46 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
     }
 
     /**
-     * Returns a snapshot of this node as a stream, which does not depend on its folder and group. A new group can start
-     * from it (see {@code io.jangada.storage.NodeFolder}), and {@link #restoreSnapshot} reads it.
+     * Writes a backup with every command that was acknowledged before this call, on any node. Blocks until the file is
+     * verified and durable. Only its owner can read it. If the call fails, there is no file.
      *
-     * <p>Reading the stream fails if the node deletes the snapshot meanwhile, because it has taken newer ones.
+     * @param file must not exist
+     * @return the index, term and size of the saved state
+     * @throws io.jangada.api.error.RaftException for the reasons of {@link #openBackup}
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default SnapshotMeta backup(Path file) throws IOException {
+        throw new UnsupportedOperationException(getClass() + " cannot write backups");
+    }
+
+    /**
+     * Returns the content of a {@link #backup} as a stream, which the caller closes. The members first
+     * {@linkplain #compareStates compare their states}. Reading fails if the node takes two more snapshots meanwhile.
      *
-     * @param snapshot the result of {@link #takeSnapshot}
-     * @throws io.jangada.api.error.SnapshotFailedException if this node is a {@linkplain NodeStatus#isSuspect suspect}
+     * <p>The future fails if this node cannot reach a quorum, cannot take a snapshot, or is a
+     * {@linkplain NodeStatus#isSuspect suspect}.
+     *
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default CompletableFuture<InputStream> openBackup() {
+        throw new UnsupportedOperationException(getClass() + " cannot write backups");
+    }
+
+    /**
+     * Writes the state of this node as {@link #backup} does, but needs no quorum and compares nothing. So the file can
+     * lack acknowledged commands, and can hold the state of a suspect.
+     *
+     * @throws io.jangada.api.error.RaftException if this node cannot take a snapshot
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default SnapshotMeta rescueState(Path file) throws IOException {
+        throw new UnsupportedOperationException(getClass() + " cannot write backups");
+    }
+
+    /**
+     * Waits for {@link #openBackup}, and returns its stream or throws its exception.
+     *
+     * @param snapshot the result of {@link #takeSnapshot}. If the group has advanced, the stream has a newer state
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */
     default InputStream exportSnapshot(SnapshotMeta snapshot) {
@@ -267,35 +301,41 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
     }
 
     /**
-     * Replaces the state of the whole group by an exported snapshot. Call this on the leader. Blocks until a majority
+     * Replaces the state of the whole group by one of its own backups. Call this on the leader. Blocks until a majority
      * has the backup and this node has applied it. The other members follow, as with a command.
      *
      * <ul>
+     *   <li>This node first saves the previous state with all acknowledged commands, as a backup in its data folder. A
+     *       node without a folder uses {@code java.io.tmpdir}.
      *   <li>During the call, the group rejects commands with an {@link io.jangada.api.error.OverloadedException}. It
      *       serves reads from the previous state.
      *   <li>If the call fails, the state is unchanged, now and after any restart. The only exception is an
      *       {@link io.jangada.api.error.OutcomeUnknownException}: then either all members keep the previous state, or
      *       all get the new one.
-     *   <li>The membership is unchanged. Log indexes continue, whatever the index of the backup is. If the backup is up
-     *       to a million entries ahead, the leader first appends empty entries, so that later commands get higher
-     *       indexes than all in the backup. Further ahead, it logs a warning.
+     *   <li>The membership is unchanged. Log indexes continue, and exceed all in the backup.
      *   <li>The log of each member holds the whole backup until the member has applied it.
      * </ul>
      *
-     * @param exported the output of {@link #exportSnapshot}. Another thread reads it. The caller closes it
+     * @param backup the content of a file from {@link #backup}. Another thread reads it. The caller closes it
      * @param timeout the time until the call fails, even if reading the stream blocks
-     * @throws IOException if the backup is damaged or unreadable, if the state machine rejects it, or if the calling
-     *     thread is interrupted
+     * @return the file with the previous state
+     * @throws IOException if the backup is damaged, unreadable or not from this group, if the state machine rejects it,
+     *     if the previous state cannot be saved, or if the calling thread is interrupted
      * @throws io.jangada.api.error.NotLeaderException if this node does not lead
      * @throws io.jangada.api.error.SnapshotFailedException if the time runs out, if the leader cannot take a snapshot
-     *     of the previous state or read its log, or if a member runs a version that cannot read a backup from the log
+     *     of the previous state or read its log, or if the backup is over a million entries ahead of the log
      * @throws io.jangada.api.error.OverloadedException if another restore is running, or the disk is nearly full
      * @throws io.jangada.api.error.OutcomeUnknownException if the call ends while the backup is being committed or
      *     applied
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */
-    default void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
+    default Path rollBack(InputStream backup, Duration timeout) throws IOException {
         throw new UnsupportedOperationException(getClass() + " cannot restore snapshots");
+    }
+
+    /** Calls {@link #rollBack}. The log names the file with the previous state. */
+    default void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
+        rollBack(exported, timeout);
     }
 
     /**

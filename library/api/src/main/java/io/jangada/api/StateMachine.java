@@ -178,7 +178,7 @@ public interface StateMachine<R extends @Nullable Object> {
      * <p>A durable state machine does this atomically: after a crash, it has the old state or the new one.
      * {@link #lastApplied} then returns {@code index}.
      *
-     * <p>For {@link RaftNode#restoreSnapshot}, the state is a backup, which can be of another group or program:
+     * <p>For {@link RaftNode#rollBack}, the state is a backup, which can be of another version of the program:
      *
      * <ul>
      *   <li>To reject it, throw any exception. The leader tests the backup before any other member gets this call.

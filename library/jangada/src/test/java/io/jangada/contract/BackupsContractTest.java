@@ -1,37 +1,52 @@
 package io.jangada.contract;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static io.jangada.rig.Outcomes.backUp;
 import static io.jangada.rig.Outcomes.bytes;
 import static io.jangada.rig.Outcomes.change;
 import static io.jangada.rig.Outcomes.propose;
 import static io.jangada.rig.Outcomes.restore;
+import static io.jangada.rig.Outcomes.setRequestTimeout;
 import static io.jangada.rig.Outcomes.until;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.jangada.RaftHost;
+import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ResultAt;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.RaftException;
 import io.jangada.contract.ContractNodes.Trio;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionLimits;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.storage.PortableSnapshot;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,10 +59,10 @@ final class BackupsContractTest {
     final ContractNodes nodes = new ContractNodes();
 
     @Test
-    void theBackupOfAFollowerUndoesAWrongCommandOnAllMembers() throws Exception {
+    void theBackupOfAFollowerUndoesAWrongCommandOnAllMembers(@TempDir Path folder) throws Exception {
+        nodes.storeIn(folder);
         Trio<String> group = nodes.trio();
         propose(group.leader(), "right");
-        group.follower().readBarrier().get();
         byte[] backup = backUp(group.follower());
         ResultAt<String> wrong =
                 group.leader().proposeForPosition(bytes("wrong")).get();
@@ -69,6 +84,7 @@ final class BackupsContractTest {
 
     @Test
     void aBackupThatRestoreRejectsChangesNoMember(@TempDir Path folder) throws Exception {
+        nodes.storeIn(folder);
         Trio<String> group = nodes.trio(id -> new WordList() {
             @Override
             public void restore(long index, long term, InputStream snapshot) throws IOException {
@@ -78,12 +94,138 @@ final class BackupsContractTest {
                 }
             }
         });
+        propose(group.leader(), "unknown");
+        byte[] backup = backUp(group.leader());
         propose(group.leader(), "a");
-        byte[] backup = Files.readAllBytes(write("unknown", folder.resolve("backup")));
-        assertThatThrownBy(() -> restore(group.leader(), backup)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> restore(group.leader(), backup))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("an unknown format");
         for (RaftNode<String> node : group.all()) {
-            assertThat(nodes.read(node)).isEqualTo("a");
+            assertThat(nodes.read(node)).isEqualTo("unknown a");
         }
+        try (Stream<Path> files = Files.walk(folder)) {
+            assertThat(files).noneMatch(file -> file.toString().endsWith(".backup"));
+        }
+    }
+
+    private static String stateIn(Path backup) throws IOException {
+        try (InputStream in = Files.newInputStream(backup)) {
+            PortableSnapshot.open(in);
+            return new String(in.readAllBytes(), UTF_8);
+        }
+    }
+
+    @Test
+    void aBackupIsANewPrivateFileWithEveryAcknowledgedCommand(@TempDir Path folder) throws Exception {
+        Trio<String> group = nodes.trio();
+        propose(group.leader(), "a");
+        Path file = folder.resolve("backup");
+        group.follower().backup(file);
+        propose(group.leader(), "b");
+        assertThatThrownBy(() -> group.follower().backup(file)).hasMessageContaining("it exists");
+        assertThat(stateIn(file)).isEqualTo("a");
+        assertThat(folder.toFile().list()).containsExactly("backup");
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    @Test
+    void theExportOfAnEarlierSnapshotHasEveryAcknowledgedCommand(@TempDir Path folder) throws Exception {
+        Trio<String> group = nodes.trio();
+        propose(group.follower(), "a");
+        SnapshotMeta earlier = group.follower().takeSnapshot().get();
+        propose(group.leader(), "b");
+        try (InputStream exported = group.follower().exportSnapshot(earlier)) {
+            Files.copy(exported, folder.resolve("backup"));
+        }
+        assertThat(stateIn(folder.resolve("backup"))).isEqualTo("a b");
+    }
+
+    @Test
+    void aMemberWithoutAQuorumCanOnlyRescueItsState(@TempDir Path folder) throws Exception {
+        Trio<String> group = nodes.trio();
+        RaftNode<String> survivor = group.follower();
+        propose(survivor, "a");
+        group.third().close();
+        group.leader().close();
+        setRequestTimeout(survivor, Duration.ofMillis(100));
+        SnapshotMeta taken = survivor.takeSnapshot().get();
+        Path file = folder.resolve("backup");
+        assertThatThrownBy(() -> survivor.exportSnapshot(taken)).isInstanceOf(RaftException.class);
+        assertThatThrownBy(() -> survivor.backup(file)).isInstanceOf(RaftException.class);
+        assertThat(folder).isEmptyDirectory();
+        survivor.rescueState(file);
+        assertThat(stateIn(file)).isEqualTo("a");
+    }
+
+    @Test
+    void aRollbackUnderLoadLosesNoAcknowledgedCommand(@TempDir Path folder) throws Exception {
+        nodes.storeIn(folder);
+        RaftNode<String> node = nodes.single(new WordList());
+        propose(node, "first");
+        byte[] backup = backUp(node);
+        Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Boolean> rolledBack = new CompletableFuture<>();
+        CompletableFuture<Void> client = CompletableFuture.runAsync(() -> {
+            for (int i = 0; !rolledBack.isDone(); i++) {
+                String word = "w" + i;
+                node.propose(bytes(word))
+                        .handle((result, failure) -> failure == null && acknowledged.add(word))
+                        .join();
+            }
+        });
+        Path saved;
+        try {
+            until(() -> !acknowledged.isEmpty());
+            saved = restore(node, backup);
+        } finally {
+            rolledBack.complete(true);
+        }
+        client.get();
+        assertThat(nodes.read(node).split(" ", -1)).doesNotContain("w0");
+        assertThat((stateIn(saved) + " " + nodes.read(node)).split(" ", -1)).containsAll(acknowledged);
+
+        node.close();
+        RaftNode<String> restarted = nodes.single(new WordList());
+        restore(restarted, Files.readAllBytes(saved));
+        assertThat(nodes.read(restarted)).isEqualTo(stateIn(saved));
+    }
+
+    @Test
+    void aGroupRejectsTheBackupsOfOthers(@TempDir Path folder) throws Exception {
+        RaftHost host = nodes.start(nodes.host(1));
+        RaftNode<String> first =
+                RealRig.group(host, GroupId.FIRST, new WordList()).start();
+        RaftNode<String> second =
+                RealRig.group(host, new GroupId(2), new WordList()).start();
+        RaftNode<String> elsewhere = nodes.start(2, new WordList(), builder -> builder);
+        for (RaftNode<String> node : List.of(first, second, elsewhere)) {
+            propose(node, "a");
+        }
+        byte[] written = Files.readAllBytes(write("other", folder.resolve("other")));
+        propose(first, "b");
+        for (byte[] foreign : List.of(backUp(second), backUp(elsewhere), written)) {
+            assertThatThrownBy(() -> first.restoreSnapshot(new ByteArrayInputStream(foreign), MINUTE))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("another group");
+        }
+        byte[] own = backUp(first);
+        assertThat(propose(first, "c")).isEqualTo("a b c");
+        assertThat(stateIn(restore(first, own))).isEqualTo("a b c");
+
+        host.close();
+        RaftHost restarted = nodes.start(nodes.host(1));
+        assertThat(propose(RealRig.group(restarted, GroupId.FIRST, new WordList()).start(), "d"))
+                .isEqualTo("a b d");
+    }
+
+    @Test
+    void aBackupInAQueryFailsInsteadOfBlockingTheNode(@TempDir Path folder) throws Exception {
+        RaftNode<String> node = nodes.single(new WordList());
+        Throwable failure = node.read(() -> catchThrowable(() -> node.backup(folder.resolve("backup"))))
+                .get();
+        assertThat(failure).isInstanceOf(IllegalStateException.class);
     }
 
     @Test

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
-import io.jangada.LogLines;
 import io.jangada.MemberList;
 import io.jangada.RaftHost;
 import io.jangada.api.ClusterId;
@@ -32,6 +31,7 @@ import io.jangada.storage.NodeFolder;
 import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +39,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -140,20 +141,28 @@ class RisingPositionsTest {
     void aRunningGroupContinuesAfterABackupFromALongerLog(long index) throws Exception {
         RaftNode<String> node = startAlone("new", false);
         order(node);
-        PortableSnapshot.write(StateSnapshot.of(("68 " + index).getBytes(UTF_8)), new LogPosition(index, 1), backup);
+        saveWithIndex(node, index);
         restore(node, backup);
-        assertThat(order(node)).hasSize(3).isSorted().doesNotHaveDuplicates();
+        assertThat(order(node)).hasSize(2).anyMatch(number -> number > index);
     }
 
     @Test
-    void aBackupFromAMuchLongerLogCausesAWarning() throws Exception {
+    void aBackupFromAMuchLongerLogIsRejected() throws Exception {
         RaftNode<String> node = startAlone("new", false);
         order(node);
-        PortableSnapshot.write(StateSnapshot.of(new byte[0]), new LogPosition(987_654_321, 1), backup);
-        try (LogLines log = new LogLines("io.jangada")) {
-            restore(node, backup);
-            assertThat(log.with("987654321")).singleElement().asString().contains("initialState");
-        }
+        saveWithIndex(node, 987_654_321);
+        order(node);
+        assertThatThrownBy(() -> restore(node, backup)).hasMessageContainingAll("987654321", "initialState");
+        assertThat(order(node)).hasSize(3);
+    }
+
+    /** Writes a backup that is ahead of its own group, as after the recovery of a member that lagged. */
+    private void saveWithIndex(RaftNode<?> node, long index) throws Exception {
+        ByteBuffer bytes = ByteBuffer.wrap(backUp(node)).putLong(16, index);
+        int checksumAt = bytes.getInt(12) - Integer.BYTES;
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes.array(), 0, checksumAt);
+        Files.write(backup, bytes.putInt(checksumAt, (int) checksum.getValue()).array());
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -92,13 +93,13 @@ public final class Outcomes {
     }
 
     public static byte[] backUp(RaftNode<?> node) throws Exception {
-        try (InputStream snapshot = node.exportSnapshot(node.takeSnapshot().get())) {
+        try (InputStream snapshot = node.openBackup().get()) {
             return snapshot.readAllBytes();
         }
     }
 
-    public static void restore(RaftNode<?> leader, byte[] backup) throws IOException {
-        leader.restoreSnapshot(new ByteArrayInputStream(backup), MINUTE);
+    public static Path restore(RaftNode<?> leader, byte[] backup) throws IOException {
+        return leader.rollBack(new ByteArrayInputStream(backup), MINUTE);
     }
 
     interface Thrower {

@@ -304,7 +304,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     }
 
     /**
-     * Starts to replace the state of the group, as {@link #restoreSnapshot} does, without waiting.
+     * Starts to replace the state of the group, as {@link #rollBack} does, without waiting.
      *
      * @param reader runs the calls of the backup, which can block
      */

@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 
 /**
  * A request to replace the state of a group by a backup. {@link LocalNode#restore} starts it, and
- * {@link io.jangada.api.RaftNode#restoreSnapshot} has the contract. Thread-safe.
+ * {@link io.jangada.api.RaftNode#rollBack} has the contract. Thread-safe.
  */
 public final class Restore {
     private final RestoreRequest request;
@@ -65,7 +65,7 @@ public final class Restore {
 
     /**
      * Returns the future of the index at which the state is replaced. It fails with the exceptions of
-     * {@link io.jangada.api.RaftNode#restoreSnapshot}.
+     * {@link io.jangada.api.RaftNode#rollBack}.
      */
     public CompletableFuture<Long> future() {
         return request.future;

@@ -7,6 +7,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.ChunkStream;
+import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.api.spi.Backup;
@@ -23,6 +24,7 @@ import io.jangada.storage.format.Checksum;
 import io.jangada.storage.snapshot.ExportedContent;
 import io.jangada.storage.snapshot.Manifest;
 import io.jangada.storage.snapshot.SnapshotFingerprint;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -34,10 +36,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.function.Consumer;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot as one stream that does not depend on the folder and the group from which it comes.
@@ -47,7 +47,6 @@ import org.slf4j.LoggerFactory;
  * snapshots of a node. Neither needs memory for more than one piece.
  */
 public final class PortableSnapshot {
-    private static final Logger LOG = LoggerFactory.getLogger(PortableSnapshot.class);
     private static final long MAGIC = 0x4a414e4741455850L; // "JANGAEXP"
     private static final int VERSION = 1;
     private static final int FIXED_BYTES = 64;
@@ -161,7 +160,7 @@ public final class PortableSnapshot {
         ByteBuffer fixed = ByteBuffer.wrap(start);
         if (start.length < 16 || fixed.getLong(0) != MAGIC) {
             throw new IOException("Cannot read the snapshot: the stream does not start like an exported snapshot. Use"
-                    + " one that RaftNode.exportSnapshot has written");
+                    + " one that RaftNode.backup has written");
         }
         int version = fixed.getInt(8);
         int length = fixed.getInt(12);
@@ -204,20 +203,6 @@ public final class PortableSnapshot {
      * piece is requested. The caller closes the stream.
      */
     public static Backup asBackup(InputStream exported) {
-        return asBackup(exported, header -> {});
-    }
-
-    /** Returns a backup as {@link #asBackup(InputStream)} does, which logs a warning if it names another group. */
-    public static Backup asBackup(InputStream exported, GroupId target) {
-        return asBackup(exported, header -> {
-            if (header.namesOtherGroup(target)) {
-                LOG.warn(
-                        "group {} restores the backup of another group. If that is a mistake, restore its own", target);
-            }
-        });
-    }
-
-    private static Backup asBackup(InputStream exported, Consumer<PortableSnapshot> opened) {
         requireNonNull(exported, "exported");
         return new Backup() {
             private @Nullable Backup content;
@@ -232,13 +217,52 @@ public final class PortableSnapshot {
             public @Nullable Piece next(int maxBytes) throws IOException {
                 if (content == null) {
                     PortableSnapshot header = open(exported);
-                    opened.accept(header);
                     index = header.meta().index();
                     content = new ExportedContent(header.meta(), exported);
                 }
                 return content.next(maxBytes);
             }
         };
+    }
+
+    /** Returns the state of this snapshot, for a restore. Can be called once. */
+    public Backup content() {
+        consume();
+        return new ExportedContent(meta, content);
+    }
+
+    /** Reads a whole exported snapshot, checks its checksums, and returns its {@link #meta}. */
+    public static SnapshotMeta verify(Path file) throws IOException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            PortableSnapshot snapshot = open(in);
+            Backup pieces = snapshot.content();
+            while (pieces.next(PIECE_BYTES) != null) {
+                // Each piece is checked while it is read.
+            }
+            return snapshot.meta();
+        }
+    }
+
+    /**
+     * Copies an exported snapshot to a private file, which gets its name only when it is verified and durable. Returns
+     * its {@link #meta}. The caller closes the stream.
+     *
+     * @param file must not exist
+     */
+    public static SnapshotMeta save(InputStream exported, Path file) throws IOException {
+        Path part = Path.of(file + "." + UUID.randomUUID() + ".part");
+        try {
+            try (OutputStream out = PrivateFiles.replace(part)) {
+                exported.transferTo(out);
+            }
+            SnapshotMeta saved = verify(part);
+            DurableFiles.syncFile(part);
+            Files.move(part, file);
+            DurableFiles.syncFolder(requireNonNull(file.toAbsolutePath().getParent()));
+            return saved;
+        } finally {
+            FolderTree.deleteIfPossible(part);
+        }
     }
 
     /** Returns the index, term and membership at which the snapshot was taken, and the size of its content. */

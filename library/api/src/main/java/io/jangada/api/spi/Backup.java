@@ -1,5 +1,6 @@
 package io.jangada.api.spi;
 
+import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,15 @@ public interface Backup {
     default long index() {
         return 0;
     }
+
+    /**
+     * Saves the state that this backup replaces. The leader calls this after the last piece, while it rejects commands.
+     * Can block.
+     *
+     * @param replaced a snapshot of the leader with every acknowledged command
+     * @throws IOException if the state cannot be saved. It is then not replaced
+     */
+    default void saveReplaced(SnapshotMeta replaced) throws IOException {}
 
     /** Consecutive bytes of the stream or of one file. */
     final class Piece {

@@ -51,7 +51,7 @@ final class RestoreSteps {
         RESERVE("waited for its start"),
         FILL("filled its log up to the index of the backup"),
         SAVE("took a snapshot of the current state"),
-        SEND("read the backup and sent it to a majority"),
+        SEND("read the backup and sent it to a majority, or saved the current state"),
         TRY("tested the backup with its state machine"),
         COMMIT("waited for a majority"),
         APPLY("applied the backup");
@@ -198,11 +198,10 @@ final class RestoreSteps {
         }
         long missing = request.backup.index() - lastIndex;
         if (missing > MAX_FILL) {
-            LOG.warn(
-                    inGroup("the backup has the index {}, but the log continues after {}. If the state uses indexes"
-                            + " as ids, they repeat: start a new group with initialState instead"),
-                    request.backup.index(),
-                    lastIndex);
+            throw new CompletionException(failed(
+                    "its index " + request.backup.index() + " is too far ahead of the log, which ends at " + lastIndex
+                            + ". Start a new group with initialState instead",
+                    null));
         } else if (missing > 0) {
             append(new Event.FillLog(lastIndex + Math.min(missing, FILL_BATCH)));
             return true;
@@ -225,6 +224,7 @@ final class RestoreSteps {
         }
         try {
             if (wayBack.join().index() == lastIndex) {
+                request.replaces(wayBack.join());
                 firstIndex = lastIndex + 1;
                 step = Step.SEND;
             }

@@ -6,7 +6,6 @@ import io.jangada.admin.ReplicaMove;
 import io.jangada.api.GroupId;
 import io.jangada.api.StateComparison;
 import io.jangada.api.internal.FileErrors;
-import io.jangada.api.internal.FirstIdentity;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -15,9 +14,7 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.server.config.ConfigException;
-import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -296,7 +293,7 @@ public final class GroupCommand implements Runnable {
         });
     }
 
-    static void save(GroupAdmin admin, GroupId group, Path file, AdminOptions options) {
+    private static void save(GroupAdmin admin, GroupId group, Path file, AdminOptions options) {
         admin.download(group, file);
         options.print("Saved group " + group + " in " + file, "group", group, "file", file);
     }
@@ -326,57 +323,37 @@ public final class GroupCommand implements Runnable {
         });
     }
 
-    @Command(name = "rollback", description = "Replaces the state of a running group by a backup.")
+    @Command(name = "rollback", description = "Saves a running group, and returns it to one of its backups.")
     int rollback(
             @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
             @Parameters(paramLabel = "FILE", description = "The backup.") Path backup,
-            @Option(names = "--yes", description = "Confirm the loss of the current state.") boolean confirmed,
-            @Option(names = "--other-group", description = "Accept the backup of another group.") boolean otherGroup,
+            @Option(names = "--yes", description = "Confirm the rollback.") boolean confirmed,
             @Mixin AdminOptions options) {
         if (!confirmed) {
             throw new ConfigException("This replaces all data of group " + group + ". Add --yes to confirm that.");
         }
+        String name = String.valueOf(backup.getFileName());
         return options.run(admin -> {
-            try {
-                if (!otherGroup
-                        && isOfOtherGroup(backup, group, admin.members(group).membership())) {
-                    options.fail("Group " + group + " is unchanged: the name or the content of " + backup
-                            + " shows another group, or an earlier one with this id. Check the file, or add"
-                            + " --other-group");
-                    return;
-                }
-                rollBack(admin, group, backup, options);
-                options.checkAfterRollback(admin, group::equals);
-            } catch (IOException e) {
-                options.fail(FileErrors.explained("Cannot use the backup " + backup + ": " + e.getMessage(), e));
+            // A backup from before release 0.6.0 shows its group id only in its name.
+            if (name.matches(BACKUP_NAME) && !name.equals(group + SUFFIX)) {
+                options.fail("Group " + group + " is unchanged: the name of " + backup
+                        + " shows another group. Check the file, or rename it");
+                return;
             }
+            String saved = admin.rollBack(group, backup);
+            options.print(
+                    "Replaced the state of group " + group + " by " + backup + ". The previous state is in " + saved,
+                    "group",
+                    group,
+                    "replaced_by",
+                    backup,
+                    "saved",
+                    saved);
+            options.checkAfterRollback(admin, group::equals);
         });
     }
 
-    /** Groups that start empty on the same hosts share an identity. An old backup shows its id only in its name. */
-    private static boolean isOfOtherGroup(Path backup, GroupId group, Membership members) throws IOException {
-        String name = String.valueOf(backup.getFileName());
-        try (InputStream in = Files.newInputStream(backup)) {
-            PortableSnapshot content = PortableSnapshot.open(in);
-            SnapshotMeta meta = content.meta();
-            long source = meta.membership().membership().identity();
-            return (name.matches(BACKUP_NAME) && !name.equals(group + SUFFIX))
-                    || ((content.namesOtherGroup(group)
-                                    || (source != 0 && !FirstIdentity.continues(members.identity(), source)))
-                            && !FirstIdentity.continues(
-                                    members.identity(), FirstIdentity.of(meta, group, members.members())));
-        }
-    }
-
-    static void rollBack(GroupAdmin admin, GroupId group, Path backup, AdminOptions options) {
-        admin.rollBack(group, backup);
-        options.print("Replaced the state of group " + group + " by " + backup, "group", group, "replaced_by", backup);
-    }
-
-    @Command(
-            name = "restore",
-            description =
-                    "Restores each file of 'backup': creates its group, or saves the running one and rolls it back.")
+    @Command(name = "restore", description = "Creates a group from each file of 'backup'. Changes no running group.")
     int restore(
             @Parameters(paramLabel = "FOLDER", description = "The folder of 'backup'.") Path folder,
             @Option(names = "--on", paramLabel = "HOST", split = ",", required = true, description = ON)

@@ -1,11 +1,8 @@
 package io.jangada.cli.group;
 
-import io.jangada.admin.AdminException;
 import io.jangada.admin.GroupAdmin;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.FileErrors;
-import io.jangada.api.internal.FirstIdentity;
-import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.PortableSnapshot;
@@ -14,7 +11,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +25,6 @@ final class GroupCreation {
     /** The replicas of each group before the command, with the members that they know. */
     private final Map<GroupId, Map<NodeId, Membership>> before = new HashMap<>();
 
-    private final Set<GroupId> rolledBack = new HashSet<>();
     private int changed;
     private int kept;
 
@@ -81,50 +76,17 @@ final class GroupCreation {
                 kept,
                 "groups",
                 backups.size());
-        options.checkAfterRollback(admin, rolledBack::contains);
-        if (rolledBack.size() < backups.size()) {
-            admin.check(group -> backups.containsKey(group) && !rolledBack.contains(group))
-                    .forEach(options::warn);
-        }
+        admin.check(backups::containsKey).forEach(options::warn);
     }
 
-    /** Rolls back only the group from which the backup was taken, and only once, so that a repetition is harmless. */
     private void restore(GroupId group, Path backup) throws IOException {
-        long source;
         try (InputStream in = Files.newInputStream(backup)) {
-            PortableSnapshot content = PortableSnapshot.open(in);
-            if (content.namesOtherGroup(group) && !before.containsKey(group)) {
+            if (PortableSnapshot.open(in).namesOtherGroup(group) && !before.containsKey(group)) {
                 options.printWarning(
                         backup + " is the backup of another group than " + group + ". Check the name of the file");
             }
-            source = content.namesOtherGroup(group)
-                    ? 0
-                    : content.meta().membership().membership().identity();
         }
-        Path replaced = backup.resolveSibling("replaced");
-        Path previous = replaced.resolve(backup.getFileName());
-        if (source == 0
-                || before.getOrDefault(group, Map.of()).values().stream()
-                        .noneMatch(members -> FirstIdentity.continues(members.identity(), source))) {
-            create(group, backup);
-        } else if (Files.exists(previous)) {
-            options.fail("Group " + group + " is unchanged: " + previous + " shows an earlier attempt"
-                    + advice(group, backup));
-        } else if (!isOnHosts(admin.members(group).membership())) {
-            options.fail("Group " + group + " is unchanged: its members are not " + hosts + advice(group, backup));
-        } else {
-            PrivateFiles.createFolders(replaced);
-            try {
-                GroupCommand.save(admin, group, previous, options);
-            } catch (AdminException e) {
-                options.fail(e.getMessage() + ". Group " + group + " is unchanged" + advice(group, backup)
-                        + ", which saves nothing");
-                return;
-            }
-            GroupCommand.rollBack(admin, group, backup, options);
-            rolledBack.add(group);
-            changed++;
-        }
+        create(group, backup);
     }
 
     private boolean isOnHosts(Membership members) {

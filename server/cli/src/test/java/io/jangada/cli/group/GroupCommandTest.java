@@ -104,7 +104,7 @@ final class GroupCommandTest {
         NodeFolder.at(folder.resolve("data/groups/2a")).keepOnly(List.of(NodeId.of(11)));
         try (RaftHost host = host(folder.resolve("data"));
                 AdminServer server = AdminServer.forHost(host).start("127.0.0.1:0")) {
-            assertThat(run(0, server, "group restore " + backups + " --on b")).contains("Replaced the state");
+            assertThat(run(1, server, "group restore " + backups + " --on b")).contains("group rollback");
             run(0, server, "group rollback 2a " + backups.resolve("2a.snapshot") + " --yes");
         }
     }

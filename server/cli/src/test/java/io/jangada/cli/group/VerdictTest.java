@@ -186,7 +186,7 @@ final class VerdictTest {
     }
 
     @Test
-    void aRestoreRollsBackOnceAndKeepsThePreviousState() throws IOException {
+    void onlyARollbackChangesARunningGroupAndItKeepsThePreviousState() throws IOException {
         start(1, 2);
         run(0, "group create 7 --on 1,2");
         count(2, 7);
@@ -195,11 +195,13 @@ final class VerdictTest {
         count(1, 7);
         count(1, 7);
         run(1, "group restore " + monday + " --on 1");
-        assertThat(run(0, "group restore " + monday + " --on 1,2")).contains("Replaced the state of group 7");
-        assertThat(count(2, 7)).isEqualTo(2);
         assertThat(run(1, "group restore " + monday + " --on 1,2")).contains("group rollback");
-        run(0, "group rollback 7 " + monday.resolve("replaced/7.snapshot") + " --yes");
         assertThat(count(1, 7)).isEqualTo(4);
+        String output = run(0, "group rollback 7 " + monday.resolve("7.snapshot") + " --yes");
+        assertThat(count(2, 7)).isEqualTo(2);
+        String saved = output.replaceFirst("(?s).*The previous state is in (\\S+) at .*", "$1");
+        run(0, "group rollback 7 " + saved + " --yes");
+        assertThat(count(1, 7)).isEqualTo(5);
     }
 
     @Test
@@ -239,7 +241,7 @@ final class VerdictTest {
     }
 
     @Test
-    void aRollbackNeedsAFlagForTheBackupOfAnotherGroup() throws IOException {
+    void aRollbackRejectsTheBackupOfAnotherGroup() throws IOException {
         start(1, 2);
         run(0, "group create 7 --on 1");
         run(0, "group create 2a --on 1");
@@ -251,11 +253,9 @@ final class VerdictTest {
         Path ofSameHost = Files.copy(folder.resolve("2a.snapshot"), mixed.resolve("7.snapshot"));
         run(1, "group restore " + mixed + " --on 1");
         for (Path file : List.of(folder.resolve("2a.snapshot"), renamed, ofSameHost)) {
-            assertThat(run(1, "group rollback 7 " + file + " --yes")).contains("--other-group");
+            assertThat(run(1, "group rollback 7 " + file + " --yes")).contains("another group");
         }
         assertThat(count(1, 7)).isEqualTo(2);
-        run(0, "group rollback 7 " + renamed + " --yes --other-group");
-        assertThat(count(1, 7)).isEqualTo(1);
         Files.move(ofSameHost, mixed.resolve("8.snapshot"));
         assertThat(run(0, "group restore " + mixed + " --on 1")).contains("another group than 8", "Created group 8");
     }
@@ -267,21 +267,18 @@ final class VerdictTest {
         run(0, "group add-member 7 2 --learner");
         run(0, "group backup " + folder);
         requireNonNull(servers.get(2)).close();
-        for (String line :
-                List.of("rollback 7 " + folder.resolve("7.snapshot") + " --yes", "restore " + folder + " --on 1,2")) {
-            assertThat(run(0, "group " + line))
-                    .contains("warning: Cannot check host 2")
-                    .doesNotContain("Name its");
-            assertThat(count(1, 7)).isEqualTo(1);
-        }
+        assertThat(run(0, "group rollback 7 " + folder.resolve("7.snapshot") + " --yes"))
+                .contains("warning: Cannot check host 2")
+                .doesNotContain("Name its");
+        assertThat(count(1, 7)).isEqualTo(1);
     }
 
     @Test
     void aRollbackHasNoTemporaryFileThatAKillCouldLeave() throws IOException {
         start(1);
-        run(0, "group create 7 --on 1");
         Path backup = folder.resolve("backup");
         PortableSnapshot.write(StateSnapshot.of(new byte[54_321]), backup);
+        run(0, "group create 7 --on 1 --from " + backup);
         long bytes = Files.size(backup);
         CompletableFuture<File[]> copies = new CompletableFuture<>();
         duringRestore = () -> copies.complete(new File(System.getProperty("java.io.tmpdir"))
@@ -303,13 +300,13 @@ final class VerdictTest {
     }
 
     @Test
-    void aRestoreThatCannotSaveTheGroupAdvisesARollback() throws IOException {
+    void aRollbackHealsAGroupThatCanExportNoBackup() throws IOException {
         commandsDiverge = true;
         start(1, 2);
         run(0, "group create 7 --on 1,2");
         run(0, "group backup " + folder);
         count(1, 7);
-        assertThat(run(1, "group restore " + folder + " --on 1,2")).contains("no majority", "group rollback 7");
+        assertThat(run(1, "group backup " + folder.resolve("later"))).contains("no majority");
         run(0, "group rollback 7 " + folder.resolve("7.snapshot") + " --yes");
         run(0, "group compare 7");
     }

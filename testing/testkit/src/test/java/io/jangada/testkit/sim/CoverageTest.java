@@ -60,6 +60,12 @@ class CoverageTest {
         // The OperatorSimulation of jangada-admin draws it.
         missing.remove("RaftHost.discard(GroupId)");
         missing.addAll(coverage.missingMethods(RaftNode.class));
+        // The simulations of jangada-admin call the first. The others add real files to calls that are drawn.
+        missing.removeAll(List.of(
+                "RaftNode.openBackup()",
+                "RaftNode.backup(Path)",
+                "RaftNode.rescueState(Path)",
+                "RaftNode.rollBack(InputStream, Duration)"));
         return missing;
     }
 
