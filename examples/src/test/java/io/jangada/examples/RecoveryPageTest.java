@@ -51,13 +51,13 @@ final class RecoveryPageTest {
         return node.propose(command.getBytes(StandardCharsets.UTF_8)).get(30, TimeUnit.SECONDS);
     }
 
-    // [rollBack
+    // [restore
     static Path rollBack(RaftNode<?> leader, Path backup) throws IOException {
         try (InputStream content = Files.newInputStream(backup)) {
             return leader.rollBack(content, Duration.ofMinutes(5));
         }
     }
-    // rollBack]
+    // restore]
 
     // [create
     static void create(Path directory, NodeId self, Map<NodeId, MemberInfo> voters, Path backup) throws IOException {
