@@ -21,6 +21,7 @@ import io.jangada.core.message.RepairRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.node.apply.LoggedBackup;
 import java.io.IOException;
@@ -423,6 +424,27 @@ class RestoreTest {
         assertThat(failureOf(restored))
                 .isInstanceOf(SnapshotFailedException.class)
                 .hasMessageContaining("the disk is full");
+        assertServes("old");
+    }
+
+    @Test
+    void aStateThatCannotBeSavedIsNotReplaced() {
+        Backup pieces = backup("a,b");
+        Backup unsaved = new Backup() {
+            @Override
+            public @Nullable Piece next(int maxBytes) throws IOException {
+                return pieces.next(maxBytes);
+            }
+
+            @Override
+            public void saveReplaced(SnapshotMeta replaced) throws IOException {
+                throw new IOException("no space");
+            }
+        };
+        CompletableFuture<Long> restore =
+                leader.restore(unsaved, Runnable::run, MINUTE).future();
+        group.pass(1_000);
+        assertThat(failureOf(restore)).hasMessage("no space");
         assertServes("old");
     }
 }
