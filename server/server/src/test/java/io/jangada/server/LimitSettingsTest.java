@@ -51,7 +51,7 @@ class LimitSettingsTest {
     }
 
     @Test
-    void aLargeRequestIsReplicatedOnlyIfAllMembersCanReceiveIt() throws IOException {
+    void aLargeRequestIsReplicatedAlsoWhileAMemberHasNotStarted() throws IOException {
         Map<Setting, String> settings =
                 Map.of(Setting.MAX_REQUEST_BYTES, Integer.toString(8 << 20), Setting.ELECTION_TIMEOUT, "2000");
         byte[] bytes = new byte[7 << 20];
@@ -60,7 +60,6 @@ class LimitSettingsTest {
         try (TestServers servers = new TestServers(folder, 2, settings)) {
             servers.start(0, 1);
             for (int member = 0; member < 2; member++) {
-                servers.awaitAnnouncements(member);
                 servers.endpoint(member).kv().put(put(KEY, value));
             }
             KVBlockingStub kv = servers.endpoint(0).kv().withMaxInboundMessageSize(8 << 20);
@@ -69,16 +68,13 @@ class LimitSettingsTest {
                             .getValue()
                             .equals(value))
                     .isTrue();
-            // A member that has not started has announced no features, like one of an old version.
             servers.endpoint(0)
                     .cluster()
                     .memberAdd(MemberAddRequest.newBuilder()
                             .addPeerURLs("http://127.0.0.1:" + FreePorts.take(1).get(0))
                             .setIsLearner(true)
                             .build());
-            assertThatThrownBy(() -> kv.put(put(KEY, value)))
-                    .hasMessage("INVALID_ARGUMENT: etcdserver: request is too large");
-            kv.put(put(KEY, value.substring(0, 2_000_000)));
+            kv.put(put(KEY, value));
         }
     }
 
