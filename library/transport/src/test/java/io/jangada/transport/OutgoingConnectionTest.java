@@ -96,14 +96,14 @@ class OutgoingConnectionTest {
                 "groups witnesses restores batches replicas applied histories digests extensible"
             })
     void aPeerBeforeTheLastReleaseIsRefusedInBothDirectionsUntilItsUpgrade(String words) throws Exception {
-        String advice = "upgrade it to 0.7.0 first, or stop all members";
+        String advice = "Upgrade to 0.7.0 first, or stop all members";
         byte[] greeting = RawPeer.greeting(0, Net.CLUSTER.value(), N2, N1);
         try (TcpTransport node = start();
                 RawPeer early = RawPeer.connect(node.localAddress()).send(greeting);
                 RawPeer old = accept()) {
             assertThat(early.reply().isAccepted()).isTrue();
             old.send(new GreetingAnswer(3, 0, 0, words).encode());
-            assertThat(log.await("cannot connect to node 2")).contains(advice);
+            assertThat(log.await("cannot connect to node 2")).contains(advice, "members of 0.8.0 with 0.7.0");
             early.send(PeerFrames.encode(GroupId.FIRST, new HeartbeatRequest(N2, N1, 1, 1, 0)));
             assertThat(early.awaitEnd()).isZero();
             try (RawPeer late = RawPeer.connect(node.localAddress()).send(greeting)) {

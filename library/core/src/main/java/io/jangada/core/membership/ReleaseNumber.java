@@ -9,9 +9,10 @@ public final class ReleaseNumber {
 
     private ReleaseNumber() {}
 
-    /** Returns the reason for refusing a peer before {@link #LAST}. */
+    /** Returns the reason for refusing a peer before {@link #LAST}. Both sides log it. */
     public static String tooOld(String peer) {
-        return peer + " runs a release before 0.7.0, which cannot share a group with this one; upgrade it to 0.7.0"
-                + " first, or stop all members and start them with this release";
+        return peer + " runs a release before 0.7.0, which cannot share a group with 0.8.0. Upgrade to 0.7.0 first, or"
+                + " stop all members and start them with 0.8.0. For the first way, begin by starting the members of"
+                + " 0.8.0 with 0.7.0, so that the group keeps its quorum";
     }
 }

@@ -111,7 +111,7 @@ final class MixedClusterTest {
             Waiting.until(
                     "the refusal",
                     LIMIT,
-                    () -> cluster.nodes().get(0).log().contains("upgrade it to 0.7.0 first, or stop all members"),
+                    () -> cluster.nodes().get(0).log().contains("Upgrade to 0.7.0 first, or stop all members"),
                     cluster::logs);
         }
     }
