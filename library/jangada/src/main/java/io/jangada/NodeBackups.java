@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.concurrent.ExecutionException;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.error.SnapshotFailedException;
@@ -37,7 +38,7 @@ record NodeBackups(LocalNode<?> node, SnapshotStore snapshots) {
         return node.readBarrier()
                 .thenCompose(index -> node.compareStates(COMPARISON_LIMIT).handle((comparison, failure) -> index))
                 .thenCompose(index -> node.readBarrier())
-                .thenCompose(index -> node.takeSnapshot())
+                .thenCompose(index -> node.takeSnapshot(true))
                 .thenApply(this::exportUnlessSuspect);
     }
 
@@ -46,7 +47,7 @@ record NodeBackups(LocalNode<?> node, SnapshotStore snapshots) {
     }
 
     SnapshotMeta rescue(Path file) throws IOException {
-        return save(() -> export(await(node.takeSnapshot())), file);
+        return save(() -> export(await(node.takeSnapshot(true))), file);
     }
 
     SnapshotMeta save(Supplier<InputStream> content, Path file) throws IOException {
@@ -65,9 +66,12 @@ record NodeBackups(LocalNode<?> node, SnapshotStore snapshots) {
 
     static <T> T await(CompletableFuture<T> result) {
         try {
-            return result.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+            return result.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : new CompletionException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SnapshotFailedException("The backup was interrupted", e);
         }
     }
 

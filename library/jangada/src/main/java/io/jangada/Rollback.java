@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.internal.FirstIdentity;
@@ -42,7 +43,7 @@ final class Rollback implements Backup {
         } catch (OutcomeUnknownException e) {
             logSavedFile();
             throw e;
-        } catch (IOException | SnapshotFailedException e) {
+        } catch (IOException | SnapshotFailedException | NotLeaderException e) {
             // The state is unchanged, so repeated attempts must not fill the disk with its copies.
             Path unneeded = saved;
             if (unneeded != null) {

@@ -59,8 +59,7 @@ final class ObjectReplies {
     }
 
     private static byte[] failed(Throwable why, String parents) {
-        String message =
-                Objects.requireNonNullElse(why.getMessage(), why.getClass().getName());
+        String message = Objects.requireNonNullElse(messageOf(why), why.getClass().getName());
         String location = Stream.of(why.getStackTrace())
                 .filter(frame -> !LIBRARY.matcher(frame.getClassName()).matches())
                 .findFirst()
@@ -70,6 +69,15 @@ final class ObjectReplies {
                 FAILED,
                 why.getClass().getName() + "\n" + location + parents + "\n"
                         + message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)));
+    }
+
+    /** The message is user code too, and its failure must not stop the leader. */
+    private static @Nullable String messageOf(Throwable why) {
+        try {
+            return why.getMessage();
+        } catch (Throwable e) {
+            return null;
+        }
     }
 
     static @Nullable Object decode(ValueShape shape, byte[] reply) {

@@ -76,7 +76,7 @@ public interface NodeEvent {
         long index();
     }
 
-    /** The node has written a snapshot of its state machine. */
+    /** The node has written a snapshot of its state machine, other than only for a backup. */
     record SnapshotTaken(SnapshotMeta snapshot, Duration duration) implements Snapshot {
         @Override
         public long index() {

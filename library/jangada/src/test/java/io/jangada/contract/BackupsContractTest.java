@@ -14,6 +14,8 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.jangada.api.Observation;
+import io.jangada.api.NodeEvent;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
@@ -75,6 +77,21 @@ final class BackupsContractTest {
         ResultAt<String> next = group.third().proposeForPosition(bytes("next")).get();
         assertThat(next.result()).isEqualTo("right next");
         assertThat(next.position().index()).isGreaterThan(wrong.position().index());
+    }
+
+    /** Otherwise a listener that saves a backup after each snapshot would never end. */
+    @Test
+    void aBackupCausesNoEventOfASnapshot(@TempDir Path folder) throws Exception {
+        nodes.storeIn(folder);
+        RaftNode<String> node = nodes.trio().leader();
+        CompletableFuture<SnapshotMeta> first = new CompletableFuture<>();
+        try (Observation unused = node.observe(NodeEvent.SnapshotTaken.class, event -> first.complete(event.snapshot()))) {
+            propose(node, "a");
+            node.backup(folder.resolve("backup"));
+            propose(node, "b");
+            SnapshotMeta requested = node.takeSnapshot().get();
+            assertThat(first.get()).isEqualTo(requested);
+        }
     }
 
     private static Path write(String words, Path file) throws IOException {

@@ -291,6 +291,11 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
 
     @Override
     public CompletableFuture<SnapshotMeta> takeSnapshot() {
+        return takeSnapshot(false);
+    }
+
+    /** As {@link #takeSnapshot()}. The snapshot of a backup causes no event, because a listener may save a backup. */
+    public CompletableFuture<SnapshotMeta> takeSnapshot(boolean forBackup) {
         if (lifecycle.isClosed()) {
             return writer.failed(RequestErrors.closed());
         }
@@ -298,7 +303,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         if (failure != null) {
             return writer.failed(failure.toException());
         }
-        CompletableFuture<SnapshotMeta> taken = applier.takeSnapshot(callbacks);
+        CompletableFuture<SnapshotMeta> taken = applier.takeSnapshot(callbacks, forBackup);
         lifecycle.requestQueued();
         return taken;
     }

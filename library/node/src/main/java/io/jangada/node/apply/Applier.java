@@ -176,12 +176,12 @@ public final class Applier<R> extends SignalledWorker {
 
     /** Requests a snapshot. The callbacks of the future run on a thread of a worker. Thread-safe. */
     public CompletableFuture<SnapshotMeta> takeSnapshot() {
-        return takeSnapshot(new CallbackExecutor(null));
+        return takeSnapshot(new CallbackExecutor(null), false);
     }
 
     /** See {@link SnapshotTrigger#request}. Thread-safe. */
-    public CompletableFuture<SnapshotMeta> takeSnapshot(CallbackExecutor callbacks) {
-        return trigger.request(callbacks);
+    public CompletableFuture<SnapshotMeta> takeSnapshot(CallbackExecutor callbacks, boolean quiet) {
+        return trigger.request(callbacks, quiet);
     }
 
     /** Thread-safe. */

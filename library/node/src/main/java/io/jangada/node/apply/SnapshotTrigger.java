@@ -94,8 +94,9 @@ final class SnapshotTrigger {
     }
 
     /** Requests a snapshot. All requests that arrive before it is begun share it. Thread-safe. */
-    CompletableFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
+    CompletableFuture<SnapshotMeta> request(CallbackExecutor callbacks, boolean quiet) {
         RequestFuture<SnapshotMeta> future = new RequestFuture<>(callbacks, null);
+        future.setQuiet(quiet);
         if (!requests.offer(future, MAX_REQUESTS)) {
             future.fail(RequestErrors.overloaded());
         }

@@ -168,7 +168,9 @@ public final class SnapshotWorker extends SignalledWorker {
                 LOG.info(inGroup("snapshots copy the files of the state machine, which takes time and disk space."
                         + " If it never writes to these files, return true from sharesSnapshotFiles() for hard links"));
             }
-            observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
+            if (current.requests().isEmpty() || !current.requests().stream().allMatch(RequestFuture::isQuiet)) {
+                observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
+            }
             meters.each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));
             current.requests().forEach(future -> future.succeed(taken));
         } catch (Throwable e) {

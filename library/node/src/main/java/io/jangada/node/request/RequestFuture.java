@@ -26,6 +26,7 @@ public final class RequestFuture<T> extends CompletableFuture<T> {
     private final @Nullable UserCalls completingCalls;
     private final @Nullable GroupId group;
     private volatile boolean completing;
+    private volatile boolean quiet;
 
     /** Creates the future of a request of the node itself. All its callbacks run on the completing thread. */
     public RequestFuture() {
@@ -47,6 +48,15 @@ public final class RequestFuture<T> extends CompletableFuture<T> {
         this.callbacks = callbacks;
         this.completingCalls = calls;
         this.group = group;
+    }
+
+    /** Marks a request whose work causes no event for listeners. */
+    public void setQuiet(boolean value) {
+        quiet = value;
+    }
+
+    public boolean isQuiet() {
+        return quiet;
     }
 
     /** Returns a future that, like this one, cannot be waited for on the thread that completes it. */
