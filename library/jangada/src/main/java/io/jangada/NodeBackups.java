@@ -2,7 +2,6 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.concurrent.ExecutionException;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.error.SnapshotFailedException;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /** Takes the backups of one node. {@link io.jangada.api.RaftNode#backup} has the contract. */

@@ -42,9 +42,7 @@ class CustomPartsTest {
     private final List<String> closed = new CopyOnWriteArrayList<>();
 
     private static Jangada<String> builder() {
-        return Jangada.builder(new Lines())
-                .self(NodeId.of(1), "127.0.0.1:0")
-                .requestTimeout(Duration.ofMinutes(1));
+        return Jangada.builder(new Lines()).self(NodeId.of(1), "127.0.0.1:0").requestTimeout(Duration.ofMinutes(1));
     }
 
     /** Returns a part that records when it is closed. */

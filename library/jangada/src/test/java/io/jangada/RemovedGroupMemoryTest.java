@@ -31,7 +31,8 @@ class RemovedGroupMemoryTest {
     void aHostKeepsNoRemovedGroupForItsDistantDeadline() throws Exception {
         WeakReference<Lines> machine = useAndRemove(rig.start(rig.host(1)));
         long startNanos = System.nanoTime();
-        while (machine.get() != null && System.nanoTime() - startNanos < Duration.ofMinutes(1).toNanos()) {
+        while (machine.get() != null
+                && System.nanoTime() - startNanos < Duration.ofMinutes(1).toNanos()) {
             System.gc();
             Thread.sleep(200);
         }

@@ -113,7 +113,8 @@ class SecondGroupTest {
 
     @Test
     void aMisconfiguredNodeWithoutAGroupDoesNotBlockTheMajority() throws Exception {
-        rig.start(single(1).cluster(new ClusterId(2)).directory(rig.path("other")).join());
+        rig.start(
+                single(1).cluster(new ClusterId(2)).directory(rig.path("other")).join());
         start(2, "new", false, Timing.DEFAULT);
         assertThat(start(3, "new", false, Timing.DEFAULT).propose(new byte[1]).join())
                 .isEqualTo("1");

@@ -264,5 +264,4 @@ class SnapshotMistakesTest {
         assertThat(node.status().raft().snapshotIndex())
                 .isEqualTo(node.newestSnapshot().orElseThrow().index());
     }
-
 }

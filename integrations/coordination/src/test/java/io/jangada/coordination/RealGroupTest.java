@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.error.RaftException;
 import io.jangada.ports.FreePorts;
-import io.jangada.rig.Outcomes;
 import io.jangada.remote.RemoteTls;
+import io.jangada.rig.Outcomes;
 import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.InputStream;

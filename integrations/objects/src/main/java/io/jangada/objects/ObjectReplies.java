@@ -59,7 +59,8 @@ final class ObjectReplies {
     }
 
     private static byte[] failed(Throwable why, String parents) {
-        String message = Objects.requireNonNullElse(messageOf(why), why.getClass().getName());
+        String message =
+                Objects.requireNonNullElse(messageOf(why), why.getClass().getName());
         String location = Stream.of(why.getStackTrace())
                 .filter(frame -> !LIBRARY.matcher(frame.getClassName()).matches())
                 .findFirst()

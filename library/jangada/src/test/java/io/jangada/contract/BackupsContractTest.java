@@ -14,10 +14,10 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.jangada.api.Observation;
-import io.jangada.api.NodeEvent;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
+import io.jangada.api.NodeEvent;
+import io.jangada.api.Observation;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ResultAt;
 import io.jangada.api.StateSnapshot;
@@ -85,7 +85,8 @@ final class BackupsContractTest {
         nodes.storeIn(folder);
         RaftNode<String> node = nodes.trio().leader();
         CompletableFuture<SnapshotMeta> first = new CompletableFuture<>();
-        try (Observation unused = node.observe(NodeEvent.SnapshotTaken.class, event -> first.complete(event.snapshot()))) {
+        try (Observation unused =
+                node.observe(NodeEvent.SnapshotTaken.class, event -> first.complete(event.snapshot()))) {
             propose(node, "a");
             node.backup(folder.resolve("backup"));
             propose(node, "b");
@@ -233,7 +234,8 @@ final class BackupsContractTest {
 
         host.close();
         RaftHost restarted = nodes.start(nodes.host(1));
-        assertThat(propose(RealRig.group(restarted, GroupId.FIRST, new WordList()).start(), "d"))
+        assertThat(propose(
+                        RealRig.group(restarted, GroupId.FIRST, new WordList()).start(), "d"))
                 .isEqualTo("a b d");
     }
 

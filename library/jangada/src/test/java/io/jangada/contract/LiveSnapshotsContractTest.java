@@ -187,7 +187,8 @@ class LiveSnapshotsContractTest {
     @Test
     void pausedGroupsStopNeitherTheCommandsNorTheSnapshotsOfOthers() throws Exception {
         RaftHost host = rig.start(rig.host(1));
-        RaftNode<String> other = RealRig.group(host, new GroupId(100), new WordList()).start();
+        RaftNode<String> other =
+                RealRig.group(host, new GroupId(100), new WordList()).start();
         List<CompletableFuture<?>> paused = new ArrayList<>();
         for (int id = 1; id <= 8; id++) {
             Live machine = new Live(false);

@@ -103,7 +103,10 @@ final class LeaseKeeper {
         long sentNanos = loop.nanoTime();
         long owner = ownerIds.getAsLong();
         calls.whenDone(
-                calls.urgent(new GroupRequest.Open(owner, instance, times.timeToLive().toMillis()), timeout())
+                calls.urgent(
+                                new GroupRequest.Open(
+                                        owner, instance, times.timeToLive().toMillis()),
+                                timeout())
                         .thenApply(GroupAnswer::accepted)
                         .thenCompose(opened -> calls.newGroupWaitMillis(timeout())),
                 (waitMillis, failure) -> {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a worker that never blocks on the only thread of an executor, which also has other work.
  *
- * <p>Each task needs memory, and the executor can end. So this runner reports an error, and relies on another thread
- * to {@link #takeOver}.
+ * <p>Each task needs memory, and the executor can end. So this runner reports an error, and relies on another thread to
+ * {@link #takeOver}.
  */
 public final class ExecutorRunner implements WorkerRunner {
     private final Worker worker;
