@@ -2,14 +2,14 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import io.jangada.core.model.MembershipStep;
-import io.jangada.core.model.MembershipChange;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.Message;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
 import io.jangada.core.replication.Notices;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
