@@ -115,10 +115,10 @@ final class ListedStart {
         } else if (backup != null) {
             SnapshotMeta given = InitialState.metaOf(backup);
             if (origin.isRecorded() ? origin.excludes(given) : beganWithout(given, stored, log)) {
-                throw new IOException(
-                        "Cannot start from " + backup + ": " + origin.folder().location()
-                                + " has a group, and has started from another backup or from none. To keep the group, remove"
-                                + " initialState. To use the backup, stop all instances and move their data folders away");
+                String folder = origin.folder().location();
+                throw new IOException("Cannot start from " + backup + ": " + folder
+                        + " has a group, and has started from another backup or from none. To keep the group, remove"
+                        + " initialState. To use the backup, stop all instances and move their data folders away");
             } else if (!origin.isRecorded()) {
                 origin.set(given);
             }

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /** Takes the backups of one node. {@link io.jangada.api.RaftNode#backup} has the contract. */
@@ -66,12 +65,9 @@ record NodeBackups(LocalNode<?> node, SnapshotStore snapshots) {
 
     static <T> T await(CompletableFuture<T> result) {
         try {
-            return result.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException failure ? failure : new CompletionException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new SnapshotFailedException("The backup was interrupted", e);
+            return result.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
     }
 

@@ -17,7 +17,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
-import io.jangada.api.Observation;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ResultAt;
 import io.jangada.api.StateSnapshot;
@@ -85,14 +84,12 @@ final class BackupsContractTest {
         nodes.storeIn(folder);
         RaftNode<String> node = nodes.trio().leader();
         CompletableFuture<SnapshotMeta> first = new CompletableFuture<>();
-        try (Observation unused =
-                node.observe(NodeEvent.SnapshotTaken.class, event -> first.complete(event.snapshot()))) {
-            propose(node, "a");
-            node.backup(folder.resolve("backup"));
-            propose(node, "b");
-            SnapshotMeta requested = node.takeSnapshot().get();
-            assertThat(first.get()).isEqualTo(requested);
-        }
+        node.observe(NodeEvent.SnapshotTaken.class, event -> first.complete(event.snapshot()));
+        propose(node, "a");
+        node.backup(folder.resolve("backup"));
+        propose(node, "b");
+        SnapshotMeta requested = node.takeSnapshot().get();
+        assertThat(first.get()).isEqualTo(requested);
     }
 
     private static Path write(String words, Path file) throws IOException {
