@@ -91,6 +91,7 @@ final class DivergenceContractTest {
         untilFailed(group.third());
         group.third().close();
         assertThat(folder.resolve(wrong.value() + "/OUTVOTED")).exists();
+        assertThat(group.leader().status().raft().lastIndex()).isEqualTo(comparison.index());
         assertThat(propose(group.leader(), "a")).isEqualTo("same a");
 
         RaftNode<String> corrected = nodes.startMember(wrong.value(), new Digested(), builder -> builder);

@@ -57,6 +57,9 @@ final class ComparisonRounds {
     private long askAtNanos = Long.MIN_VALUE;
     private boolean hasNews;
 
+    /** True once this node is outvoted. At a further mark, the others would wait in vain for its digest. */
+    private boolean stops;
+
     ComparisonRounds(NodeId self, LocalDigests local, ReplicaChecks.Parts parts, long firstId) {
         this.local = local;
         this.verdict = new OwnVerdict(parts.marks());
@@ -130,6 +133,7 @@ final class ComparisonRounds {
             end(each -> each.afterIndex < result.index(), result, turn);
         }
         if (wrong) {
+            stops = true;
             String why = String.valueOf(result);
             parts.marks().afterwards(() -> turn.fail(why, new IllegalStateException(why)));
         }
@@ -183,6 +187,9 @@ final class ComparisonRounds {
 
     /** Asks for a mark if one is needed. Returns the time of the next turn. */
     long start(Turn turn) {
+        if (stops) {
+            return Long.MAX_VALUE;
+        }
         RaftStatus status = turn.status();
         runTimers(status, turn);
         long dueNanos = Math.min(afterLoad.dueNanos(), routine.dueNanos());
