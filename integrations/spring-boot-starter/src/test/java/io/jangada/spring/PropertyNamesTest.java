@@ -19,8 +19,10 @@ class PropertyNamesTest {
         "JANGADA_TLS_CERT, JANGADA_TLS_CERT is unknown",
         "JANGADACOORDINATION_TLS_BUNDLE JANGADA_TLS_BUNDLE, Set JANGADACOORDINATION_CLIENTTLS_BUNDLE",
         "JANGADA_MEMBERS, set jangada-group.members",
-        "JANGADA_TLS_BUNDLE JANGADA_TLS_PASSWORD, null",
-        "JANGADA_COORDINATION_CLIENT_TLS_BUNDLE JANGADA_SERVICE_HOST JANGADA_MEMBERS_1, null"
+        "JANGADA_TLS_BUNDLE JANGADA_TLS_PASSWORD, start: jangada.tls.bundle would have no effect",
+        "JANGADA_COORDINATION_CLIENT_TLS_BUNDLE JANGADA_SERVICE_HOST JANGADA_MEMBERS_1,"
+                + " start: jangada-coordination.client-tls.bundle would have no effect",
+        "JANGADA_SERVICE_HOST JANGADA_MEMBERS_1, null"
     })
     void aVariableStopsTheStartOnlyIfItIsSurelyWrong(String variables, String failure) {
         Map<String, Object> values = new HashMap<>();
