@@ -22,7 +22,7 @@ class PropertyNamesTest {
         "JANGADA_TLS_BUNDLE JANGADA_TLS_PASSWORD, start: jangada.tls.bundle would have no effect",
         "JANGADA_COORDINATION_CLIENT_TLS_BUNDLE JANGADA_SERVICE_HOST JANGADA_MEMBERS_1,"
                 + " start: jangada-coordination.client-tls.bundle would have no effect",
-        "JANGADA_SERVICE_HOST JANGADA_MEMBERS_1, null"
+        "JANGADA_SERVICE_HOST, null"
     })
     void aVariableStopsTheStartOnlyIfItIsSurelyWrong(String variables, String failure) {
         Map<String, Object> values = new HashMap<>();
