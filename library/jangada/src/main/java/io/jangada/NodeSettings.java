@@ -30,7 +30,7 @@ final class NodeSettings {
 
     boolean moved;
 
-    /** Whether the node has a clock drift of its own, and not that of its host. */
+    /** True if the node has a clock drift of its own, and not that of its host. */
     boolean setsClockDrift;
 
     Timing timing = Timing.DEFAULT;
