@@ -113,12 +113,16 @@ public final class SkipSurvey implements Duty {
 
     private void decide(SkipWait.Waiting own, Turn turn, boolean ends) {
         List<NodeId> wanting = membersThat(answer -> answer == WAITS || answer == FAILED, turn);
-        if (!wait.isWantedByMajority(own.index())
+        RaftStatus status = turn.status();
+        // After a crash, the log can have the record without knowing that it is committed.
+        boolean searched =
+                own.searchedTerm() == status.term() && !status.leader().isNone();
+        if (searched
+                && !wait.isWantedByMajority(own.index())
                 && 2 * wanting.size() > StatePeers.withState(turn.members()).size()) {
             wait.wantedByMajority(own.index());
             applier.wake();
         }
-        RaftStatus status = turn.status();
         LogPosition attempt = new LogPosition(own.index(), status.term());
         List<NodeId> missing = new ArrayList<>(membersThat(answer -> answer != FAILED, turn));
         // A replacement gets its vote only after the command, so its failure stands for the silent member.
@@ -127,7 +131,7 @@ public final class SkipSurvey implements Duty {
                 && turn.members().promotions().containsValue(member));
         boolean agreed = missing.isEmpty();
         // A second record would stop the members that have passed the first. So all earlier terms must be searched.
-        boolean isFirst = own.searchedTerm() == status.term() && !recorded.equals(attempt);
+        boolean isFirst = searched && !recorded.equals(attempt);
         if (agreed && isFirst && status.leads() && inbox.restore() == null) {
             turn.step(new Event.Reserve(true));
             turn.step(own.append());
