@@ -57,7 +57,7 @@ final class ComparisonRounds {
     private long askAtNanos = Long.MIN_VALUE;
     private boolean hasNews;
 
-    /** True once this node is outvoted. At a further mark, the others would wait in vain for its digest. */
+    /** True once this node is outvoted. It stops before it could send the digest of a further mark. */
     private boolean stops;
 
     ComparisonRounds(NodeId self, LocalDigests local, ReplicaChecks.Parts parts, long firstId) {
