@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.StateMachineFactory;
@@ -26,7 +27,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and starts one {@link RaftHost}. Required are {@link #self} and {@link #directory}. Not thread-safe. */
-public final class HostBuilder {
+public final class HostBuilder extends ProtectedBuilder<HostBuilder> {
     private static final int SEGMENT_BYTES = 16 << 20;
     private static final int SEGMENT_BYTES_IN_MEMORY = 1 << 20;
 
@@ -50,6 +51,11 @@ public final class HostBuilder {
     private BiConsumer<GroupId, Jangada<?>> groupSettings = (group, builder) -> {};
 
     HostBuilder() {}
+
+    @Override
+    protected HostBuilder chained() {
+        return this;
+    }
 
     /** Calls {@link #stateMachines(StateMachineFactory, BiConsumer)} with the default settings. */
     public <R extends @Nullable Object> HostBuilder stateMachines(StateMachineFactory<R> machines) {
@@ -245,6 +251,7 @@ public final class HostBuilder {
                             self,
                             endpoint.address(),
                             endpoint.addressReader,
+                            endpoint.protection,
                             defaults.timing,
                             defaults.limits,
                             defaults.options,
@@ -267,7 +274,7 @@ public final class HostBuilder {
     }
 
     private void check(Conflicts conflicts) {
-        endpoint.check(conflicts);
+        endpoint.check(conflicts, checkedProtection(endpoint.tls != null));
         conflicts.exclusive(folder != null && inMemory, "directory()", "inMemory()");
         boolean simulated = customEnvironment != null;
         conflicts.disables(simulated && folder != null, "environment()", "directory()");

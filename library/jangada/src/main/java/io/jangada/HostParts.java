@@ -1,5 +1,6 @@
 package io.jangada;
 
+import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;
@@ -16,6 +17,7 @@ record HostParts(
         NodeId self,
         String address,
         AddressReader addressReader,
+        Protection protection,
         Timing timing,
         Limits limits,
         Options options,

@@ -1,5 +1,6 @@
 package io.jangada;
 
+import io.jangada.api.Protection;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
@@ -20,6 +21,11 @@ record HostSite(HostParts host, GroupId group) implements Site {
     @Override
     public AddressReader addressReader() {
         return host.addressReader();
+    }
+
+    @Override
+    public Protection protection() {
+        return host.protection();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.jangada;
 import static io.jangada.api.internal.GroupScope.inGroup;
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * RaftNode<Long> node = Jangada.builder(new Counter())
  *         .members("10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000")
+ *         .secret(Path.of("counter.secret"))
  *         .directory(Path.of("counter"))
  *         .start();
  * }</pre>
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-public final class Jangada<R extends @Nullable Object> {
+public final class Jangada<R extends @Nullable Object> extends ProtectedBuilder<Jangada<R>> {
     /** Null if the node runs on a host. */
     private final @Nullable StateMachine<R> stateMachine;
 
@@ -76,6 +78,12 @@ public final class Jangada<R extends @Nullable Object> {
         this.stores = stores;
         this.group = group;
         this.onHost = onHost;
+    }
+
+    @Override
+    protected Jangada<R> chained() {
+        requireNoHost("secret(), insecure() or acceptPlainText");
+        return this;
     }
 
     /** Returns a builder for a node that replicates a state machine. Each node needs its own state machine object. */
@@ -293,8 +301,7 @@ public final class Jangada<R extends @Nullable Object> {
     }
 
     /**
-     * Encrypts the connections between the nodes and verifies their certificates. Without it, anyone who can reach the
-     * address of a node can take part in the protocol.
+     * Encrypts the connections between the nodes and verifies their certificates, instead of a {@link #secret}.
      *
      * <pre>{@code
      * builder.tls(PeerTls.ofFiles(Path.of("n1.crt"), Path.of("n1.key"), Path.of("ca.crt")))
@@ -456,7 +463,7 @@ public final class Jangada<R extends @Nullable Object> {
     public RaftNode<R> start() throws IOException {
         Conflicts conflicts = new Conflicts(group);
         stores.check(conflicts);
-        endpoint.check(conflicts);
+        endpoint.check(conflicts, checkedProtection(hasTls()));
         conflicts.refuse(
                 settings.setsClockDrift && !settings.options.leaseReads(),
                 "Cannot use clockDriftPercent() without lease reads. Call leaseReads(true), or remove"

@@ -75,7 +75,8 @@ final class NodeStart {
             members.warnOfIgnoredSettings(node.status().raft().membership());
             MemberAddresses reached =
                     new MemberAddresses(site.addressReader(), Set.copyOf(settings.addresses.keySet()));
-            RunningNode<R> running = new RunningNode<>(node, reached, opened.snapshots(), services, files);
+            RunningNode<R> running =
+                    new RunningNode<>(node, reached, site.protection(), opened.snapshots(), services, files);
             if (settings.stopsWhenRemoved) {
                 running.closeWhenRemoved();
             }

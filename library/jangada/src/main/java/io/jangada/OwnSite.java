@@ -1,5 +1,6 @@
 package io.jangada;
 
+import io.jangada.api.Protection;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
@@ -29,6 +30,11 @@ record OwnSite(PeerSettings endpoint, @Nullable Executor executor) implements Si
     @Override
     public AddressReader addressReader() {
         return endpoint.addressReader;
+    }
+
+    @Override
+    public Protection protection() {
+        return endpoint.protection;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.model.NodeId;
@@ -40,6 +41,8 @@ final class PeerSettings {
 
     @Nullable
     PeerTls tls;
+
+    Protection protection = Protection.DEFAULT;
 
     private @Nullable NodeId self;
     private String address = "";
@@ -87,8 +90,11 @@ final class PeerSettings {
         return custom;
     }
 
-    /** Fails if a setting would have no effect. */
-    void check(Conflicts conflicts) {
+    /** Takes the protection, and fails if a setting would have no effect. */
+    void check(Conflicts conflicts, Protection chosen) {
+        protection = chosen;
+        conflicts.disables(
+                local && !chosen.equals(Protection.DEFAULT), "network()", "secret(), insecure() or acceptPlainText()");
         conflicts.exclusive(local && custom, "network()", "transport()");
         conflicts.disables(local && tls != null, "network()", "tls()");
         conflicts.disables(local && listen != null, "network()", "listen()");
@@ -109,6 +115,7 @@ final class PeerSettings {
                 .withLimits(settings.transportLimits())
                 .withAddresses(addressReader)
                 .withWhenDisowned(whenDisowned)
+                .withProtection(protection)
                 .withIncarnation(incarnation);
         return requireNonNull(
                 factory.open(listen == null ? config : config.withAdvertised(reached)),

@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.HostStatus;
@@ -46,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * <p>Closing a node stops its group on this host and keeps the data. Thread-safe; different groups can start and stop
  * at the same time.
  */
-public final class RaftHost implements AutoCloseable {
+public final class RaftHost implements AutoCloseable, Protection.Source {
     /** The maximum number of running groups. Their states must fit into one heartbeat. */
     public static final int MAX_GROUPS = 10_000;
 
@@ -122,6 +123,11 @@ public final class RaftHost implements AutoCloseable {
         NodeSettings settings = parts.nodeSettings();
         StoreSettings stores = parts.storeSettings();
         return new Jangada<>(null, settings, stores, group, () -> start(group, machines, settings, stores));
+    }
+
+    @Override
+    public Protection protection() {
+        return parts.protection();
     }
 
     private <R> RaftNode<R> start(

@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.Protection;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
@@ -28,6 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R> {
     private final LocalNode<R> node;
     private final MemberAddresses addresses;
+    private final Protection protection;
     private final SnapshotStore snapshots;
     /** The transport and the threads. */
     private final Resources services;
@@ -39,12 +41,14 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     RunningNode(
             LocalNode<R> node,
             MemberAddresses addresses,
+            Protection protection,
             SnapshotStore snapshots,
             Resources services,
             Resources files) {
         super(node);
         this.node = node;
         this.addresses = addresses;
+        this.protection = protection;
         this.snapshots = snapshots;
         this.services = services;
         this.files = files;
@@ -59,6 +63,11 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     public CompletableFuture<MembershipAt> changeMembership(MembershipChange change, Duration timeout) {
         GroupErrors.run(group().orElse(null), () -> addresses.check(requireNonNull(change, "change")));
         return node.changeMembership(change, timeout);
+    }
+
+    @Override
+    public Protection protection() {
+        return protection;
     }
 
     @Override

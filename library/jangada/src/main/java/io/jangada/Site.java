@@ -1,5 +1,6 @@
 package io.jangada;
 
+import io.jangada.api.Protection;
 import io.jangada.api.internal.Addresses;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
@@ -24,6 +25,10 @@ interface Site {
     StoreOwner owner();
 
     AddressReader addressReader();
+
+    default Protection protection() {
+        return Protection.DEFAULT;
+    }
 
     /** Returns null for a text without an address. The transport reports those in a membership. */
     default @Nullable InetSocketAddress read(String text) {

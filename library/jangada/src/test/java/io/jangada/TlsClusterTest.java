@@ -42,7 +42,7 @@ class TlsClusterTest {
 
     private RaftNode<String> start(int node, @Nullable PeerTls tls) throws IOException {
         Jangada<String> builder = rig.member(node + 1, 3, new Lines());
-        return rig.start(tls == null ? builder : builder.tls(tls));
+        return rig.start(tls == null ? builder.insecure() : builder.tls(tls));
     }
 
     /** Makes another node the leader, and restarts this one. */

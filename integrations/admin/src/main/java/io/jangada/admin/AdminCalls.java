@@ -1,5 +1,8 @@
 package io.jangada.admin;
 
+import java.util.List;
+import io.jangada.transport.tls.Port;
+import io.jangada.api.Protection;
 import io.jangada.admin.AdminWire.Reply;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.api.internal.SafeText;
@@ -18,7 +21,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Sends single calls to servers. Each failure is an {@link AdminException} that names the endpoint. */
-record AdminCalls(AdminEnvironment environment, @Nullable TlsSetup tls) {
+record AdminCalls(AdminEnvironment environment, @Nullable TlsSetup tls, Protection protection) {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int MAX_GREETING_BYTES = 100;
     private static final int MAX_REPLY_BYTES = 64 << 20;
@@ -35,14 +38,19 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsSetup tls) {
         String step = "Cannot reach " + endpoint + ": ";
         String remedy = ". Check that the program runs, and that its AdminServer listens there";
         boolean passes = true;
-        try (Socket plain = environment.newSocket()) {
-            InetSocketAddress address = AdminWire.address(endpoint);
+        InetSocketAddress address = AdminWire.address(endpoint);
+        try (TlsSetup secret = secretFor(address);
+                Socket plain = environment.newSocket()) {
             plain.connect(new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
             plain.setTcpNoDelay(true);
             plain.setSoTimeout(CONNECT_MILLIS);
             step = "Cannot use " + endpoint + ": ";
-            remedy = ". Check that this is the port of an AdminServer, and that both sides use TLS or neither";
-            Socket socket = secured(plain, address);
+            remedy = ". Check that this is the port of an AdminServer, and that both sides have the same"
+                    + " protection. For a server in plain text, as in release 0.7.0, use --insecure";
+            if (secret != null) {
+                AdminWire.readLine(plain.getInputStream(), MAX_GREETING_BYTES);
+            }
+            Socket socket = secured(plain, address, secret == null ? tls : secret);
             InputStream in = new BufferedInputStream(socket.getInputStream());
             if (!AdminWire.readLine(in, MAX_GREETING_BYTES).equals(AdminWire.GREETING)) {
                 passes = false;
@@ -73,7 +81,8 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsSetup tls) {
                 throw new AdminException(step + cause + remedy, passes);
             }
             throw new AdminException(
-                    step + failure.explain("the caller") + ". Check the certificates and authorities of both sides",
+                    step + failure.explain("the caller") + ". Check the secrets, or the certificates and authorities, of"
+                            + " both sides",
                     false);
         }
     }
@@ -85,7 +94,15 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsSetup tls) {
         };
     }
 
-    private Socket secured(Socket plain, InetSocketAddress address) throws IOException {
+    private @Nullable TlsSetup secretFor(InetSocketAddress address) {
+        try {
+            return tls == null ? Port.ADMIN.open(protection, false, List.of(address)) : null;
+        } catch (IOException e) {
+            throw new AdminException(String.valueOf(e.getMessage()), false);
+        }
+    }
+
+    private static Socket secured(Socket plain, InetSocketAddress address, @Nullable TlsSetup tls) throws IOException {
         return tls == null
                 ? plain
                 : tls.connect(plain, HostAndPort.withoutFinalDot(address.getHostString()), address.getPort(), true);

@@ -1,5 +1,6 @@
 package io.jangada.admin;
 
+import io.jangada.transport.tls.TlsDetection;
 import io.jangada.transport.tls.TlsSetup;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -30,9 +31,17 @@ final class AdminConnection implements Closeable {
         allow(AdminWire.PATIENCE);
     }
 
+    /** Waits for the first byte of the caller, and returns whether it begins a TLS handshake. */
+    boolean beginsTls() throws IOException {
+        in.mark(1);
+        int first = in.read();
+        in.reset();
+        return first == TlsDetection.HANDSHAKE_RECORD;
+    }
+
     /** Runs the handshake, and returns the verified certificate of the caller. */
     X509Certificate acceptTls(TlsSetup tls) throws IOException {
-        SSLSocket secure = tls.accept(plain);
+        SSLSocket secure = tls.accept(plain, in.readNBytes(in.available()));
         try {
             secure.startHandshake();
         } catch (SSLException e) {

@@ -2,6 +2,12 @@ package io.jangada.admin;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Optional;
+import javax.security.auth.x500.X500Principal;
+import java.util.List;
+import io.jangada.transport.tls.Port;
+import io.jangada.api.ProtectedBuilder;
+import io.jangada.api.Protection;
 import io.jangada.RaftHost;
 import io.jangada.admin.AdminWire.Reply;
 import io.jangada.admin.AdminWire.Request;
@@ -33,23 +39,27 @@ import org.slf4j.LoggerFactory;
  * AdminServer admin = AdminServer.forHost(host).start("127.0.0.1:7200");
  * }</pre>
  *
- * <p>A caller can read and delete all data. So without {@linkplain Builder#tls TLS}, the server listens only on a
- * loopback address. Thread-safe.
+ * <p>A caller can read and delete all data. It must prove the {@linkplain ProtectedBuilder#secret secret} of the host or
+ * node, unless the builder gets other settings. Thread-safe.
  */
 public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final int MAX_CONNECTIONS = 64;
     private static final int MAX_REQUEST_BYTES = 64 << 10;
     private static final int CHECK_MILLIS = 1_000;
+    private static final String NEEDS_SECRET = "The call is in plain text, but the server requires its secret. Use"
+            + " release 0.8.0 or later, without --insecure. If the server has secret(), name a file with --secret";
 
     private final AdminActions actions;
     private final ServerSocket port;
     private final @Nullable TlsSetup credentials;
+    private final boolean acceptsPlainText;
     private final Set<String> administrators;
     private final Set<AdminConnection> connections = ConcurrentHashMap.newKeySet();
     private final Thread acceptor = new Thread(this::accept, "jangada-admin");
 
-    private AdminServer(Builder settings, ServerSocket port, @Nullable TlsSetup credentials) {
+    private AdminServer(Builder settings, ServerSocket port, @Nullable TlsSetup credentials, Protection protection) {
+        this.acceptsPlainText = protection.insecure() || protection.acceptsPlainText();
         this.actions = settings.actions;
         this.administrators = settings.administrators;
         this.port = port;
@@ -58,12 +68,14 @@ public final class AdminServer implements AutoCloseable {
 
     /** Returns a builder for the server of a host. To create or move groups, the host needs a factory. */
     public static Builder forHost(RaftHost host) {
-        return new Builder(new AdminActions(AdminEnvironment.SYSTEM, requireNonNull(host, "host"), null));
+        return new Builder(new AdminActions(AdminEnvironment.SYSTEM, requireNonNull(host, "host"), null))
+                .protectLike(host);
     }
 
     /** Returns a builder for the server of a single node. Callers see it as {@link GroupId#FIRST}. */
     public static Builder forNode(RaftNode<?> node) {
-        return new Builder(new AdminActions(AdminEnvironment.SYSTEM, null, requireNonNull(node, "node")));
+        return new Builder(new AdminActions(AdminEnvironment.SYSTEM, null, requireNonNull(node, "node")))
+                .protectLike(() -> Protection.of(node));
     }
 
     private void accept() {
@@ -101,25 +113,33 @@ public final class AdminServer implements AutoCloseable {
 
     private void serve(AdminConnection connection) {
         try (connection) {
-            String caller = credentials == null
-                    ? "a local program"
-                    : CertificateName.onlyIn(connection.acceptTls(credentials).getSubjectX500Principal());
-            AdminWire.write(connection.out(), AdminWire.GREETING);
+            // The callers of a port without certificates wait for the greeting. With a secret, TLS begins after it.
+            boolean certificates = !administrators.isEmpty();
+            if (!certificates) {
+                AdminWire.write(connection.out(), AdminWire.GREETING);
+            }
+            String caller = "a caller in plain text";
+            String refusal = acceptsPlainText ? null : NEEDS_SECRET;
+            if (certificates || connection.beginsTls()) {
+                if (credentials == null) {
+                    AdminWire.write(connection.out(), AdminWire.GREETING);
+                    return;
+                }
+                X500Principal subject = connection.acceptTls(credentials).getSubjectX500Principal();
+                AdminWire.write(connection.out(), AdminWire.GREETING);
+                caller = certificates ? CertificateName.onlyIn(subject) : "a caller with the secret";
+                refusal = !certificates || administrators.contains(caller)
+                        ? null
+                        : "The certificate " + CertificateText.quoted(caller) + " has no right to administer. Use one"
+                                + " whose common name is among the administrators of the server";
+            }
             Request request = AdminWire.read(connection.in(), MAX_REQUEST_BYTES, Request.class);
-            if (credentials == null || administrators.contains(caller)) {
+            if (refusal == null) {
                 connection.trust();
                 actions.answer(request, caller, connection);
             } else {
-                String quoted = CertificateText.quoted(caller);
-                LOG.warn("rejected a call for administration: {} is not an administrator", quoted);
-                AdminWire.write(
-                        connection.out(),
-                        new Reply(
-                                "The certificate " + quoted
-                                        + " has no right to administer. Use one whose common name is"
-                                        + " among the administrators of the server",
-                                false,
-                                null));
+                LOG.warn("rejected a call for administration: {}", refusal);
+                AdminWire.write(connection.out(), new Reply(refusal, false, null));
             }
         } catch (IOException e) {
             LOG.debug("a connection for administration has ended: {}", SafeText.escape(e));
@@ -148,7 +168,7 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** The settings of a server. Not thread-safe. */
-    public static final class Builder {
+    public static final class Builder extends ProtectedBuilder<Builder> {
         private final AdminActions actions;
         private @Nullable TlsFiles files;
         private Set<String> administrators = Set.of();
@@ -157,8 +177,13 @@ public final class AdminServer implements AutoCloseable {
             this.actions = actions;
         }
 
+        @Override
+        protected Builder chained() {
+            return this;
+        }
+
         /**
-         * Requires TLS 1.3 with a client certificate. The PEM files are read again when they change.
+         * Requires a client certificate instead of a secret. The PEM files are read again when they change.
          *
          * @param certificates the certificate of this server, valid for the host by which callers reach it
          * @param authorities the authorities that sign the certificates of the callers
@@ -186,14 +211,22 @@ public final class AdminServer implements AutoCloseable {
          */
         public AdminServer start(String address) throws IOException {
             InetSocketAddress listen = AdminWire.address(address);
+            Protection protection = checkedProtection(files != null);
+            if (files != null && protection.acceptsPlainText()) {
+                throw new IllegalStateException("Cannot combine acceptPlainText() with tls() on an admin port. Remove it,"
+                        + " and give the callers their certificates");
+            }
+            TlsSetup credentials = files == null
+                    ? Port.ADMIN.open(protection, true, List.of(listen))
+                    : TlsSetup.ofFiles("administration", files, null);
             ServerSocket port = new ServerSocket();
             try {
                 bind(port, listen);
-                AdminServer server = new AdminServer(
-                        this, port, files == null ? null : TlsSetup.ofFiles("administration", files, null));
+                AdminServer server = new AdminServer(this, port, credentials, protection);
                 server.acceptor.start();
                 return server;
             } catch (Throwable e) {
+                Optional.ofNullable(credentials).ifPresent(TlsSetup::close);
                 port.close();
                 throw e;
             }
@@ -203,12 +236,6 @@ public final class AdminServer implements AutoCloseable {
             String failure =
                     "Cannot listen for administration on " + listen.getHostString() + ":" + listen.getPort() + ": ";
             InetSocketAddress resolved = new InetSocketAddress(listen.getHostString(), listen.getPort());
-            if (files == null
-                    && !resolved.isUnresolved()
-                    && !resolved.getAddress().isLoopbackAddress()) {
-                throw new IOException(
-                        failure + "anyone who reaches it could delete all data. Call tls(), or use 127.0.0.1");
-            }
             try {
                 port.setReuseAddress(true);
                 port.setSoTimeout(CHECK_MILLIS);

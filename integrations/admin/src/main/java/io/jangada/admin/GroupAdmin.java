@@ -2,6 +2,7 @@ package io.jangada.admin;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.Protection;
 import io.jangada.admin.AdminWire.Action;
 import io.jangada.admin.AdminWire.Guard;
 import io.jangada.admin.AdminWire.Request;
@@ -68,7 +69,7 @@ public final class GroupAdmin {
         endpoints.forEach(AdminWire::address);
         return new GroupAdmin(
                 endpoints.stream().distinct().toList(),
-                new AdminCalls(AdminEnvironment.SYSTEM, null),
+                new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT),
                 Duration.ofMinutes(10));
     }
 
@@ -80,8 +81,21 @@ public final class GroupAdmin {
      */
     public GroupAdmin withTls(Path certificates, Path key, Path authorities) throws IOException {
         TlsFiles files = new TlsFiles(certificates, key, requireNonNull(authorities, "authorities"), null);
-        return new GroupAdmin(
-                endpoints, new AdminCalls(environment, TlsSetup.of(TlsCredentials.read(files), true)), timeout);
+        return with(TlsSetup.of(TlsCredentials.read(files), true), Protection.DEFAULT);
+    }
+
+    /** Returns a copy that proves the secret in this file: that of the members, or one derived for administrators. */
+    public GroupAdmin withSecret(Path file) {
+        return with(null, new Protection(requireNonNull(file, "file"), false, false));
+    }
+
+    /** Returns a copy that calls in plain text. */
+    public GroupAdmin insecure() {
+        return with(null, Protection.NONE);
+    }
+
+    private GroupAdmin with(@Nullable TlsSetup tls, Protection protection) {
+        return new GroupAdmin(endpoints, new AdminCalls(environment, tls, protection), timeout);
     }
 
     /** Returns a copy in which a new voter has this time to catch up. The default is ten minutes. */

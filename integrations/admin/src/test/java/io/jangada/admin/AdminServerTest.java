@@ -3,6 +3,7 @@ package io.jangada.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.Protection;
 import io.jangada.Jangada;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
@@ -85,7 +86,7 @@ final class AdminServerTest {
                         })
                         .start("127.0.0.1:0")) {
             AdminWire.Request members = AdminWire.Request.of(AdminWire.Action.MEMBERS, GroupId.FIRST);
-            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null).call(endpoint(server), members))
+            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT).call(endpoint(server), members))
                     .hasMessageContaining("is in progress");
         }
     }
@@ -119,13 +120,13 @@ final class AdminServerTest {
                                 Set.of("operator", "foreign"))
                         .start("127.0.0.1:0")) {
             assertThatThrownBy(() -> AdminServer.forNode(node).start("0.0.0.0:0"))
-                    .hasMessageContaining("Call tls()");
+                    .hasMessageContaining(".secret(Path.of(");
             assertThatThrownBy(() -> as("shop", folder, server).takeSnapshot(GroupId.FIRST))
                     .hasMessageContaining("'shop' has no right");
             assertThatThrownBy(() -> as("foreign", folder, server).planBalance())
                     .hasMessageContaining("certificate");
             assertThatThrownBy(() -> GroupAdmin.of(List.of(endpoint(server))).planBalance())
-                    .hasMessageContaining("TLS");
+                    .hasMessageContaining("the same protection");
             assertThat(node.newestSnapshot()).isEmpty();
             List<Socket> silent = new ArrayList<>();
             for (int i = 0; i < 100; i++) {

@@ -4,6 +4,7 @@ import static io.jangada.admin.AdminHosts.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.Protection;
 import io.jangada.RaftHost;
 import io.jangada.admin.AdminWire.Action;
 import io.jangada.admin.AdminWire.Request;
@@ -172,7 +173,7 @@ final class GroupAdminTest {
             long before = admin.members(GROUP).index();
             admin.move(move(1, 2));
             AdminWire.Request late = AdminWire.Request.of(AdminWire.Action.DELETE, GROUP, List.of(), before);
-            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null).call(hosts.endpoints.get(1), late))
+            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT).call(hosts.endpoints.get(1), late))
                     .hasMessageContaining("its replica stays");
             hosts.latestHost(2).node(GROUP).orElseThrow().close();
             assertThatThrownBy(() -> admin.planEvacuation(NodeId.of(2))).hasMessageContaining("no running replica");
@@ -223,7 +224,7 @@ final class GroupAdminTest {
             hosts.count(GROUP);
             MembershipAt members = admin.members(GROUP);
             GroupSurvey paused = GroupSurvey.take(
-                    new AdminCalls(AdminEnvironment.SYSTEM, null), hosts.endpoints, GROUP, AdminWire.Guard.NONE);
+                    new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT), hosts.endpoints, GROUP, AdminWire.Guard.NONE);
             admin.remove(GROUP);
             admin.create(GROUP, ids(2), AdminHosts.stateOf(40));
             assertThatThrownBy(() -> paused.prepare(NodeId.of(2), members)).hasMessageContaining("its replica stays");
@@ -235,7 +236,7 @@ final class GroupAdminTest {
     void aCallWithoutAGuardWorksAndEndsTheReservation() throws IOException {
         try (AdminHosts hosts = new AdminHosts(1);
                 AdminServer second = AdminServer.forHost(hosts.latestHost(1)).start("127.0.0.1:0")) {
-            AdminCalls calls = new AdminCalls(AdminEnvironment.SYSTEM, null);
+            AdminCalls calls = new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT);
             String first = hosts.endpoints.get(0);
             calls.call(first, Request.of(Action.STATUS, GROUP).with(new AdminWire.Guard(5, 0, 0)));
             // As a client of release 0.4.0 sends it.

@@ -4,6 +4,7 @@ import static io.jangada.admin.SimulatedHost.GROUP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.Protection;
 import io.jangada.RaftHost;
 import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.model.MemberInfo;
@@ -170,7 +171,7 @@ final class OperatorSimulation {
     private GroupAdmin admin(String operator) {
         return new GroupAdmin(
                 shuffled().stream().map(id -> "127.0.0.1:" + id).toList(),
-                new AdminCalls(new SimulatedCalls(operator, time, hosts), null),
+                new AdminCalls(new SimulatedCalls(operator, time, hosts), null, Protection.NONE),
                 Duration.ofSeconds(20));
     }
 
@@ -274,7 +275,7 @@ final class OperatorSimulation {
 
     /** Deletes the replica of a voter, and follows the advice of the check. */
     private void loseReplica(NodeId id) {
-        new AdminCalls(new SimulatedCalls("a mistake", time, hosts), null)
+        new AdminCalls(new SimulatedCalls("a mistake", time, hosts), null, Protection.NONE)
                 .call("127.0.0.1:" + id, AdminWire.Request.of(AdminWire.Action.DELETE, GROUP));
         MembershipChange add = MembershipChange.of(new MembershipStep.AddVoter(id, MemberInfo.UNKNOWN));
         assertThat(admin("the check").check(GROUP::equals))

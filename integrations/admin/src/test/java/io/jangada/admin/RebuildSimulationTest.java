@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.Protection;
 import io.jangada.api.NodeStatus;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -34,7 +35,7 @@ final class RebuildSimulationTest {
             all = SimulatedHost.startAll(time, count);
             admin = new GroupAdmin(
                     all.stream().map(host -> "127.0.0.1:" + host.id).toList(),
-                    new AdminCalls(new SimulatedCalls("operator", time, all), null),
+                    new AdminCalls(new SimulatedCalls("operator", time, all), null, Protection.NONE),
                     Duration.ofSeconds(30));
             admin.create(GROUP, all.stream().map(host -> host.id).toList());
             admin.members(GROUP);
@@ -188,7 +189,7 @@ final class RebuildSimulationTest {
             Map<NodeId, HostReport> stuck = Map.of(
                     first, reports.get(0), second, new HostReport("", second, "", null, false, 0, List.of(joining)));
             GroupSurvey survey = new GroupSurvey(
-                    new AdminCalls(AdminEnvironment.SYSTEM, null), GROUP, new TreeMap<>(stuck), List.of());
+                    new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT), GROUP, new TreeMap<>(stuck), List.of());
             assertThat(ReplicaCheck.problems(survey, GROUP::equals).toString())
                     .contains("Member 2 of group 7 is JOINING");
         }

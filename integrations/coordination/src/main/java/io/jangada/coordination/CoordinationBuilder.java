@@ -2,6 +2,8 @@ package io.jangada.coordination;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.ProtectedBuilder;
+import io.jangada.api.Protection;
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.MemberList;
@@ -51,7 +53,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Not thread-safe.
  */
-public final class CoordinationBuilder {
+public final class CoordinationBuilder extends ProtectedBuilder<CoordinationBuilder> {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
     /** Clients of other groups that use a {@link RemoteServer} are refused. */
@@ -76,7 +78,14 @@ public final class CoordinationBuilder {
     /** Null until the settings of the node have run. */
     private @Nullable Boolean nodeHasTls;
 
+    private Protection ofNode = Protection.DEFAULT;
+
     CoordinationBuilder() {}
+
+    @Override
+    protected CoordinationBuilder chained() {
+        return this;
+    }
 
     /**
      * Sets the addresses of the members, the same on all instances. They form and heal their group as
@@ -96,7 +105,7 @@ public final class CoordinationBuilder {
     /**
      * Sets the distance from each port in the list of members to the port at which that member accepts remote clients.
      * The default is 100; 0 accepts none. {@link #serveClients} and {@link #connectTo} replace these addresses. Members
-     * with TLS open this port only if they have {@link #clientTls} too.
+     * with TLS open this port only if they have {@link #clientTls} or a {@link #secret} too.
      */
     public CoordinationBuilder clientPortOffset(int offset) {
         clientPortOffset = offset;
@@ -146,7 +155,7 @@ public final class CoordinationBuilder {
         return this;
     }
 
-    /** Encrypts the connections between remote clients and members. Set it on both sides. */
+    /** Uses certificates between remote clients and members, instead of the secret. Set it on both sides. */
     public CoordinationBuilder clientTls(RemoteTls tls) {
         clientTls = requireNonNull(tls, "tls");
         return this;
@@ -217,6 +226,7 @@ public final class CoordinationBuilder {
      *     would have no effect
      */
     public Coordination start() throws IOException {
+        nodeHasTls = null;
         checkKind();
         checkClientSettings();
         Deque<Runnable> parts = new ArrayDeque<>();
@@ -256,6 +266,11 @@ public final class CoordinationBuilder {
         refuse(
                 clientTls != null && !hasClients,
                 "clientTls protects only remote clients, and it accepts none. Call serveClients, or remove clientTls");
+        Protection own = checkedProtection(false);
+        boolean forClients = hasClients && clientTls == null;
+        refuse(
+                own.isExplicit() && !forClients && (alone || isRemote() || nodeHasTls()),
+                "no connection would use secret or insecure. Remove that setting");
     }
 
     private boolean isRemote() {
@@ -271,7 +286,6 @@ public final class CoordinationBuilder {
     private Coordination start(Deque<Runnable> parts) throws IOException {
         ClientLoop loop = new ClientLoop();
         parts.push(loop::close);
-        nodeHasTls = null;
         ListedRole role = members == null ? null : new ListedRole(members);
         String self = null;
         if (role != null) {
@@ -311,16 +325,34 @@ public final class CoordinationBuilder {
     }
 
     private boolean opensPorts() {
-        if (clientPortOffset != 0 && clientTls == null && nodeHasTls == null) {
+        return clientPortOffset != 0 && (clientTls != null || protection().isExplicit() || !nodeHasTls());
+    }
+
+    private boolean nodeHasTls() {
+        if (nodeHasTls == null) {
             // A client has no node, but the same settings as the members.
             configure(Jangada.builder(new Witness<>()));
         }
-        return clientPortOffset != 0 && (clientTls != null || Boolean.FALSE.equals(nodeHasTls));
+        return Boolean.TRUE.equals(nodeHasTls);
     }
 
     private void configure(Jangada<?> node) {
+        if (protection().acceptsPlainText()) {
+            node.acceptPlainText();
+        }
+        node.protectLike(this);
         nodeSettings.forEach(setting -> setting.accept(node));
         nodeHasTls = node.hasTls();
+        ofNode = node.protection();
+    }
+
+    /** Gives a server or a client the settings of this builder, or else those of the node. */
+    private void protect(ProtectedBuilder<?> side) {
+        if (protection().acceptsPlainText()) {
+            side.acceptPlainText();
+        }
+        boolean likeNode = !protection().isExplicit() && clientTls == null && !nodeHasTls();
+        side.protectLike(likeNode ? () -> ofNode : this);
     }
 
     /** Returns the address at which a node accepts remote clients, or null. */
@@ -371,6 +403,7 @@ public final class CoordinationBuilder {
         if (served != null) {
             RemoteServer.Builder<GroupAnswer> server =
                     RemoteServer.builder(node, GroupAnswer.CODEC).group(GROUP).queries(node::answer);
+            protect(server);
             parts.push((clientTls == null ? server : server.tls(clientTls)).start(served)::close);
         }
         return node;
@@ -407,6 +440,7 @@ public final class CoordinationBuilder {
     private GroupLink connect(List<String> remotes, ClientTimes times) throws IOException {
         RemoteClient.Builder<GroupAnswer> client =
                 RemoteClient.builder(remotes, GroupAnswer.CODEC).group(GROUP).options(times.sessionOptions());
+        protect(client);
         return new RemoteLink((clientTls == null ? client : client.tls(clientTls)).start());
     }
 

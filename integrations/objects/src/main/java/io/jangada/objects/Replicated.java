@@ -294,6 +294,21 @@ public final class Replicated<S> implements AutoCloseable {
             return members(MemberList.of(List.of(addresses)));
         }
 
+        /** Protects the connections of members and clients with a {@linkplain Jangada#secret secret}. */
+        public Builder<S> secret(Path file) {
+            return node(node -> node.secret(file));
+        }
+
+        /** Lets {@linkplain Jangada#insecure anyone} connect as a member or a client. */
+        public Builder<S> insecure() {
+            return node(Jangada::insecure);
+        }
+
+        /** Also {@linkplain Jangada#acceptPlainText accepts plain text}, while a running group gets a secret. */
+        public Builder<S> acceptPlainText() {
+            return node(Jangada::acceptPlainText);
+        }
+
         /** Sets the data folder of this member. */
         public Builder<S> directory(Path path) {
             return node(node -> node.directory(path));

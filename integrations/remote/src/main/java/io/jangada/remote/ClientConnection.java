@@ -46,6 +46,7 @@ final class ClientConnection extends Connection {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        endpoint.plainNext = false;
         setIdleTimeout(RemoteLimits.DEFAULT.idleTimeout());
         sendPreface();
         send(0, hello);
@@ -169,6 +170,11 @@ final class ClientConnection extends Connection {
     }
 
     @Override
+    void onPlainText() {
+        endpoint.plainNext = network.acceptsBoth();
+    }
+
+    @Override
     void onTick() {
         if (welcome != null && channel.isWritable()) {
             send(0, new FrameBody.Ping());
@@ -179,8 +185,8 @@ final class ClientConnection extends Connection {
     void onEnd(@Nullable String problem) {
         String closed = welcome != null
                 ? "the connection was closed"
-                : "it closed the connection without a greeting. Check the port, the TLS settings of both sides, and"
-                        + " maxConnections of the server";
+                : "it closed the connection without a greeting. Check the port, the secret or TLS settings of both"
+                        + " sides, and maxConnections of the server";
         String reason = problem == null ? closed : problem;
         endpoint.disconnected(reason);
         abandonIf(attempt -> true, attempt -> "No reply, because " + reason);

@@ -1,5 +1,6 @@
 package io.jangada.remote;
 
+import io.netty.handler.ssl.NotSslRecordException;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameReader;
 import io.jangada.remote.wire.FrameWriter;
@@ -31,7 +32,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     private static final int FIRST_BUFFER_BYTES = 1 << 10;
 
     final Channel channel;
-    private final Network network;
+    final Network network;
     private final FrameReader reader = new FrameReader();
     private @Nullable Future<?> timer;
     private @Nullable ByteBuf unsent;
@@ -55,6 +56,9 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
 
     /** Called four times in each idle timeout. */
     void onTick() {}
+
+    /** Called if the other side answers a TLS handshake in plain text. */
+    void onPlainText() {}
 
     final void sendPreface() {
         channel.writeAndFlush(FrameWriter.preface(channel.alloc().buffer()));
@@ -97,10 +101,11 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     }
 
     private void tick(Duration timeout) {
+        String revoked = network.revocationOf(channel);
         if (++silentTicks > TICKS_PER_TIMEOUT) {
             end("it has not responded for " + timeout.toMillis() + " ms");
-        } else if (network.isRevoked(channel)) {
-            end("its certificate has been revoked");
+        } else if (revoked != null) {
+            end(revoked);
         } else {
             onTick();
         }
@@ -144,7 +149,11 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
 
     @Override
     public final void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
+        if (event instanceof SslHandshakeCompletionEvent failed && failed.cause() instanceof NotSslRecordException) {
+            onPlainText();
+            end("it does not use TLS. Give both sides the secret or certificates, or call acceptPlainText() on this side"
+                    + " until they have them");
+        } else if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
             SSLSession session =
                     context.pipeline().get(SslHandler.class).engine().getSession();
             String problem = Validity.problemOfSession(session, Instant.now());

@@ -1,5 +1,8 @@
 package io.jangada.remote;
 
+import java.net.InetSocketAddress;
+import io.jangada.transport.tls.PlainTextDetection;
+import io.jangada.transport.tls.TlsDetection;
 import io.jangada.transport.netty.NettyLoops;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -8,13 +11,11 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The threads, channels and credentials of one client or server. Thread-safe. */
@@ -32,24 +33,43 @@ final class Network implements AutoCloseable {
     final ChannelGroup channels;
     private final @Nullable TlsHandlers tls;
 
-    Network(String name, int threadCount, @Nullable RemoteTls settings) throws IOException {
-        tls = settings == null ? null : new TlsHandlers(settings);
+    Network(String name, int threadCount, @Nullable TlsHandlers tls) {
+        this.tls = tls;
         threads = NettyLoops.newGroup(threadCount, new DefaultThreadFactory(name, true), false);
         channels = new DefaultChannelGroup(threads.next(), true);
     }
 
-    /** Adds the handlers to a new channel. */
-    void attach(Channel channel, Function<TlsHandlers, SslHandler> side, Connection connection) {
+    /** Returns whether connections can use TLS or plain text. */
+    boolean acceptsBoth() {
+        return tls != null && tls.orPlain;
+    }
+
+    /** Adds the handlers to a new channel of a server. */
+    void accept(Channel channel, Connection connection) {
         if (tls != null) {
-            channel.pipeline().addLast(side.apply(tls));
+            channel.pipeline()
+                    .addLast(tls.orPlain ? new TlsDetection(tls::forServer, connection::sendPreface) : tls.forServer());
         }
+        attach(channel, connection);
+    }
+
+    /** Adds the handlers to a new channel of a client. */
+    void dial(Channel channel, InetSocketAddress server, boolean plain, Connection connection) {
+        if (tls != null && !plain) {
+            channel.pipeline().addLast(new PlainTextDetection(), tls.forClientOf(server));
+        }
+        attach(channel, connection);
+    }
+
+    private void attach(Channel channel, Connection connection) {
         channel.pipeline().addLast(connection);
         channels.add(channel);
     }
 
-    boolean isRevoked(Channel channel) {
+    @Nullable
+    String revocationOf(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
-        return tls != null && handler != null && tls.isRevoked(handler);
+        return tls == null || handler == null ? null : tls.revocationOf(handler);
     }
 
     /** Runs a task on a network thread. Does nothing after {@link #close}, when all its channels are closed. */

@@ -2,6 +2,8 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import java.net.InetSocketAddress;
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandTooLargeException;
@@ -276,7 +278,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
      *
      * @param <R> the result of a command
      */
-    public static final class Builder<R extends @Nullable Object> {
+    public static final class Builder<R extends @Nullable Object> extends ProtectedBuilder<Builder<R>> {
         private final List<String> addresses;
         private final ResultCodec<R> codec;
         private String group = RemoteArguments.DEFAULT_GROUP;
@@ -287,6 +289,11 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         private Builder(List<String> addresses, ResultCodec<R> codec) {
             this.addresses = addresses;
             this.codec = codec;
+        }
+
+        @Override
+        protected Builder<R> chained() {
+            return this;
         }
 
         /** Sets the name of the group or of the hosts, as in {@link RemoteServer.Builder#group}. */
@@ -308,7 +315,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
             return this;
         }
 
-        /** Encrypts the connections and verifies the certificates of the servers. */
+        /** Encrypts the connections and verifies the certificates of the servers, instead of a secret. */
         public Builder<R> tls(RemoteTls value) {
             if (requireNonNull(value, "value").authorities == null && value.context == null) {
                 throw new IllegalArgumentException(
@@ -321,7 +328,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         /**
          * Returns a client that connects in the background. The servers may start later.
          *
-         * @throws IOException if a TLS file cannot be used
+         * @throws IOException if the secret or a TLS file cannot be used, or if an address needs one
          */
         public RemoteClient<R> start() throws IOException {
             ClientContext context = newContext(false);
@@ -329,7 +336,9 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         }
 
         private ClientContext newContext(boolean forHosts) throws IOException {
-            Network network = new Network("jangada-remote-client", 1, tls);
+            List<InetSocketAddress> servers = addresses.stream().map(RemoteArguments::address).toList();
+            TlsHandlers handlers = TlsHandlers.open(tls, checkedProtection(tls != null), false, servers);
+            Network network = new Network("jangada-remote-client", 1, handlers);
             EventLoop loop = network.threads.next();
             Completions completions = new Completions(loop, Network.BLOCKING, SessionClock.system());
             return new ClientContext(network, loop, completions, group, forHosts, options, maxMessageBytes);
@@ -365,7 +374,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
          * Returns the clients for all groups of hosts, as {@link #start} does for one group. The addresses are those of
          * servers from {@link RemoteServer#forHost}, and must include a host of each group.
          *
-         * @throws IOException if a TLS file cannot be used
+         * @throws IOException as {@link #start} does
          */
         public RemoteHosts<R> startForHosts() throws IOException {
             ClientContext context = newContext(true);

@@ -2,6 +2,9 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.List;
+import io.jangada.api.ProtectedBuilder;
+import io.jangada.api.Protection;
 import io.jangada.api.GroupId;
 import io.jangada.api.Queryable;
 import io.jangada.api.RaftNode;
@@ -60,8 +63,7 @@ public final class RemoteServer implements AutoCloseable {
                     protected void initChannel(Channel channel) {
                         channel.config()
                                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2_048, MAX_READ_BYTES));
-                        network.attach(
-                                channel, TlsHandlers::forServer, new ServerConnection(channel, network, context));
+                        network.accept(channel, new ServerConnection(channel, network, context));
                     }
                 })
                 .bind(listen.getHostString(), listen.getPort())
@@ -77,13 +79,14 @@ public final class RemoteServer implements AutoCloseable {
     }
 
     /**
-     * Returns a builder for the server of a node.
+     * Returns a builder for the server of a node, with the {@linkplain ProtectedBuilder#secret secret} of that node.
      *
      * @param codec encodes the results for clients. It is called by several threads, so results must be immutable
      */
     public static <R extends @Nullable Object> Builder<R> builder(
             RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
-        return new Builder<>(new OnlyNode<>(requireNonNull(node, "node"), requireNonNull(codec, "codec")));
+        return new Builder<>(new OnlyNode<>(requireNonNull(node, "node"), requireNonNull(codec, "codec")))
+                .protectLike(() -> Protection.of(node));
     }
 
     /**
@@ -91,7 +94,7 @@ public final class RemoteServer implements AutoCloseable {
      * The clients use {@link RemoteHosts}.
      *
      * <pre>{@code
-     * RemoteServer server = RemoteServer.forHost().start("10.0.0.1:7100");
+     * RemoteServer server = RemoteServer.forHost().protectLike(host).start("10.0.0.1:7100");
      * server.serve(new GroupId(7), node, ResultCodec.TEXT, map::query);
      * }</pre>
      */
@@ -171,7 +174,7 @@ public final class RemoteServer implements AutoCloseable {
      *
      * @param <R> the result of a command
      */
-    public static final class Builder<R extends @Nullable Object> {
+    public static final class Builder<R extends @Nullable Object> extends ProtectedBuilder<Builder<R>> {
         /** Null for the server of a host. */
         private final @Nullable OnlyNode<R> only;
 
@@ -185,6 +188,11 @@ public final class RemoteServer implements AutoCloseable {
 
         private Builder(@Nullable OnlyNode<R> only) {
             this.only = only;
+        }
+
+        @Override
+        protected Builder<R> chained() {
+            return this;
         }
 
         /**
@@ -228,7 +236,7 @@ public final class RemoteServer implements AutoCloseable {
             return this;
         }
 
-        /** Encrypts the connections. Without mutual TLS, anyone who reaches the port can send commands. */
+        /** Uses certificates instead of a secret. Without mutual TLS, anyone who reaches the port can send commands. */
         public Builder<R> tls(RemoteTls value) {
             if (requireNonNull(value, "value").files == null && value.context == null) {
                 throw new IllegalArgumentException(
@@ -246,10 +254,11 @@ public final class RemoteServer implements AutoCloseable {
          */
         public RemoteServer start(String address) throws IOException {
             InetSocketAddress listen = RemoteArguments.listenAddress(address);
+            TlsHandlers handlers = TlsHandlers.open(tls, checkedProtection(tls != null), true, List.of(listen));
             ServerContext context =
                     new ServerContext(group, only == null, limits, new GroupServices(only == null, addresses));
             int threads = Math.min(4, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
-            Network network = new Network("jangada-remote-server", threads, tls);
+            Network network = new Network("jangada-remote-server", threads, handlers);
             RemoteServer server;
             try {
                 if (only != null) {
@@ -263,8 +272,7 @@ public final class RemoteServer implements AutoCloseable {
                 context.services.close();
                 throw e;
             }
-            if ((tls == null || !tls.verifiesClients)
-                    && !server.address.getAddress().isLoopbackAddress()) {
+            if (tls != null && !tls.verifiesClients && !server.address.getAddress().isLoopbackAddress()) {
                 LOG.warn("Anyone who reaches {} can send commands. Use RemoteTls.mutual to verify clients", address);
             }
             return server;

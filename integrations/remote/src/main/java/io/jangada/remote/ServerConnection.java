@@ -52,7 +52,10 @@ final class ServerConnection extends Connection {
     public void channelActive(ChannelHandlerContext context) {
         if (server.add(this)) {
             setIdleTimeout(server.limits.idleTimeout());
-            sendPreface();
+            // Otherwise, the first byte of the client must show whether to encrypt it.
+            if (!network.acceptsBoth()) {
+                sendPreface();
+            }
         } else {
             end("it exceeds maxConnections, which is " + server.limits.maxConnections()
                     + ". Share one client in each program, or raise the limit");

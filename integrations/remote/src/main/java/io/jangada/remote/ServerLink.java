@@ -34,6 +34,9 @@ final class ServerLink {
     /** The position among the links of the client. The configured addresses come first. */
     final long order;
 
+    /** Whether the next attempt uses plain text, because the server has answered in it. */
+    boolean plainNext;
+
     private final ClientContext client;
     private final ServerLinks owner;
 
@@ -79,7 +82,7 @@ final class ServerLink {
                     protected void initChannel(Channel created) {
                         channel = created;
                         ClientConnection handler = new ClientConnection(created, client, ServerLink.this);
-                        client.network().attach(created, tls -> tls.forClientOf(name), handler);
+                        client.network().dial(created, name, plainNext, handler);
                     }
                 })
                 .connect(hosts.get(0), name.getPort());

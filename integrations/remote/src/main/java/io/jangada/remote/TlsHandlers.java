@@ -2,28 +2,44 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import io.jangada.transport.tls.Port;
+import io.jangada.api.Protection;
 import io.jangada.transport.tls.GuardedSslHandler;
 import io.jangada.transport.tls.TlsSetup;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.function.UnaryOperator;
-import javax.net.ssl.SSLPeerUnverifiedException;
 
 /** Creates the TLS handlers of one client or server from its current credentials. Thread-safe. */
 final class TlsHandlers implements AutoCloseable {
     private final TlsSetup setup;
 
-    TlsHandlers(RemoteTls settings) throws IOException {
-        if (settings.files != null) {
-            setup = TlsSetup.ofFiles("remote clients", settings.files, null);
-        } else if (settings.context != null) {
-            setup = TlsSetup.ofContext(settings.context, settings.verifiesClients);
+    /** Whether connections in plain text are accepted too. */
+    final boolean orPlain;
+
+    private TlsHandlers(TlsSetup setup, boolean orPlain) {
+        this.setup = setup;
+        this.orPlain = orPlain;
+    }
+
+    /** Reads the certificates, or else the secret. Returns null for plain text. */
+    static @Nullable TlsHandlers open(
+            @Nullable RemoteTls tls, Protection protection, boolean serves, List<InetSocketAddress> addresses)
+            throws IOException {
+        TlsSetup setup;
+        if (tls == null) {
+            setup = Port.CLIENTS.open(protection, serves, addresses);
+        } else if (tls.files != null) {
+            setup = TlsSetup.ofFiles("remote clients", tls.files, null);
+        } else if (tls.context != null) {
+            setup = TlsSetup.ofContext(tls.context, tls.verifiesClients);
         } else {
-            setup = TlsSetup.trusting(requireNonNull(settings.authorities));
+            setup = TlsSetup.trusting(requireNonNull(tls.authorities));
         }
+        return setup == null ? null : new TlsHandlers(setup, protection.acceptsPlainText());
     }
 
     SslHandler forServer() {
@@ -41,17 +57,10 @@ final class TlsHandlers implements AutoCloseable {
         return handler;
     }
 
-    /** Returns whether the certificate of the other side was revoked after the handshake. */
-    boolean isRevoked(SslHandler handler) {
-        if (!setup.isMutual() || !handler.handshakeFuture().isSuccess()) {
-            return false;
-        }
-        try {
-            return Arrays.stream(handler.engine().getSession().getPeerCertificates())
-                    .anyMatch(certificate -> setup.isRevoked((X509Certificate) certificate));
-        } catch (SSLPeerUnverifiedException e) {
-            return true;
-        }
+    /** Returns why the other side is not accepted, if it was revoked after the handshake. Otherwise returns null. */
+    @Nullable
+    String revocationOf(SslHandler handler) {
+        return handler.handshakeFuture().isSuccess() ? setup.revocationOf(handler.engine().getSession()) : null;
     }
 
     @Override

@@ -71,7 +71,8 @@ class RemoteTlsTest {
         RemoteTls untrusted = tls(OTHER, "client", true);
         assertThatThrownBy(() -> propose(server, untrusted)).hasMessageContaining("Cannot reach");
         assertThatThrownBy(() -> propose(server, RemoteTls.trusting(authority))).hasMessageContaining("Cannot reach");
-        assertThatThrownBy(() -> group.connect(server)).hasMessageContaining("TLS");
+        assertThatThrownBy(() -> clientOf(server).insecure().connect()).hasMessageContaining("TLS");
+        assertThatThrownBy(() -> group.connect(server)).hasMessageContaining("secret");
         assertThat(propose(server, tls(TRUSTED, "client", true))).isEqualTo("1");
     }
 
@@ -82,7 +83,7 @@ class RemoteTlsTest {
                 .hasMessageContaining("none of the trusted authorities");
         assertThatThrownBy(() -> propose(serve(tls(TRUSTED, "another", false)), client))
                 .hasMessageContaining("subject alternative names");
-        assertThatThrownBy(() -> propose(group.serve(1), client)).hasMessageContaining("TLS");
+        assertThatThrownBy(() -> propose(group.serve(group.serverOf(1).insecure()), client)).hasMessageContaining("TLS");
         assertThat(propose(serve(tls(TRUSTED, "127.0.0.1", false)), client)).isEqualTo("1");
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.spring;
 
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.HostBuilder;
 import io.jangada.Jangada;
 import io.jangada.MemberList;
@@ -22,6 +23,22 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 record BuilderSettings(JangadaProperties properties, GroupProperties group, BeanFactory beans) {
 
     void applyTo(Jangada<?> builder) {
+        protect(builder);
+        applyToNode(builder);
+    }
+
+    void protect(ProtectedBuilder<?> builder) {
+        set("secret", nonBlank(properties.secret()), file -> builder.secret(Path.of(file)));
+        if (properties.insecure()) {
+            builder.insecure();
+        }
+        if (properties.acceptPlainText()) {
+            builder.acceptPlainText();
+        }
+    }
+
+    /** Omits the protection, which a {@code Coordination} also needs for its clients. */
+    void applyToNode(Jangada<?> builder) {
         MemberList list = memberList();
         if (list == null) {
             applyMembers(builder);
@@ -80,6 +97,7 @@ record BuilderSettings(JangadaProperties properties, GroupProperties group, Bean
         set("listen", nonBlank(properties.listen()), builder::listen);
         set("timing", properties.timing(), times -> builder.timing(timing(times)));
         set("tls", properties.tls(), files -> builder.tls(tls(files)));
+        protect(builder);
         // Finds invalid values now, and not when the first group starts.
         applyToGroup(Jangada.builder(new Witness<>()));
     }

@@ -81,7 +81,11 @@ final class CoordinationAutoConfiguration {
             builder.connectTo(own.connectTo());
         }
         boolean nodeIsTaken = UnusedProperties.startsNode(beans);
-        MemberList list = nodeIsTaken ? null : new BuilderSettings(properties, listed, beans).memberList();
+        BuilderSettings settings = new BuilderSettings(properties, listed, beans);
+        if (!nodeIsTaken || (!own.alone() && own.clientTls() == null)) {
+            settings.protect(builder);
+        }
+        MemberList list = nodeIsTaken ? null : settings.memberList();
         if (list != null) {
             builder.members(list);
         } else if (own.alone() || !own.connectTo().isEmpty()) {
@@ -92,7 +96,7 @@ final class CoordinationAutoConfiguration {
         BuilderSettings.set(
                 "directory", nonBlank(properties.directory()), folder -> builder.directory(Path.of(folder)));
         return builder.node(node -> {
-                    new BuilderSettings(properties, listed, beans).applyTo(node);
+                    settings.applyToNode(node);
                     customizers.orderedStream().forEach(customizer -> customizer.customize(node));
                 })
                 .start();

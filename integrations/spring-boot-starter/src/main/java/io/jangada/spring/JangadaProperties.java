@@ -15,6 +15,9 @@ import org.springframework.util.unit.DataSize;
  * @param members Address (host:port) of each initial member by its identity, including this node.
  * @param directory Folder for the log and the snapshots of this node. Required.
  * @param listen Address (host:port) to listen on, if it differs from the one in jangada.members.
+ * @param secret File with the secret that members, clients and administrators prove. Required beyond loopback addresses.
+ * @param insecure Whether to use plain text and check no caller, instead of a secret or TLS.
+ * @param acceptPlainText Whether to accept plain text too, while a running group gets a secret or TLS.
  * @param cluster Identity of the cluster, the same on all nodes.
  * @param join Whether a new node waits until a running group adds it.
  * @param requestTimeout Time after which a command or read fails.
@@ -30,6 +33,9 @@ record JangadaProperties(
         @Nullable Map<Long, String> members,
         @Nullable String directory,
         @Nullable String listen,
+        @Nullable String secret,
+        @DefaultValue("false") boolean insecure,
+        @DefaultValue("false") boolean acceptPlainText,
         @DefaultValue("1") long cluster,
         @DefaultValue("false") boolean join,
         @DefaultValue("5s") Duration requestTimeout,

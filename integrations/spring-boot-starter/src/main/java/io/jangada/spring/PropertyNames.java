@@ -32,7 +32,7 @@ record PropertyNames(ConfigurableEnvironment environment) {
             | JANGADA_(
                 # The launcher and the command line
                 ARGUMENTS|HOME|JAVA|JAVA_OPTS|MEMORY|MVN|CLI_JAR|SERVER_JAR
-                | ADMIN|(ADMIN_)?(CACERT|CERT|KEY)|ENDPOINTS|USER|PASSWORD
+                | ADMIN|ADMIN_SECRET|(ADMIN_)?(CACERT|CERT|KEY)|ENDPOINTS|USER|PASSWORD
                 # The server
                 | NAME|DATA_DIR|WAL_DIR|MEMBERS_MOVED|HEARTBEAT_INTERVAL|ELECTION_TIMEOUT|SLOW_REQUEST|CORS|FLOOD_SHARE
                 | (ADVERTISE|AUTH|AUTO_COMPACTION|BACKUP|ENABLE|INITIAL|LOG|MAX|QUOTA|REPORTED|WATCH)_\\w+

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-public abstract class ForwardingNode<R extends @Nullable Object> implements RaftNode<R> {
+public abstract class ForwardingNode<R extends @Nullable Object> implements RaftNode<R>, Protection.Source {
     private final RaftNode<R> node;
 
     protected ForwardingNode(RaftNode<R> node) {
@@ -37,6 +37,11 @@ public abstract class ForwardingNode<R extends @Nullable Object> implements Raft
     /** Returns the node that receives the calls. */
     protected final RaftNode<R> node() {
         return node;
+    }
+
+    @Override
+    public Protection protection() {
+        return Protection.of(node);
     }
 
     @Override

@@ -71,7 +71,7 @@ record BlockingExchange(InetSocketAddress node, int timeoutMillis) {
     private Socket encrypt(Socket plain, TlsSetup credentials, PeerTls tls) throws IOException {
         SSLSocket socket = credentials.connect(plain, SocketPath.hostOf(node), node.getPort(), false);
         socket.startHandshake();
-        if (credentials.isMutual()) {
+        if (credentials.isMutual() && !credentials.isSecret()) {
             X509Certificate certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
             String problem = PeerCertificates.problemOfHost(certificate, SocketPath.hostOf(node));
             problem = problem == null ? tls.problemOf(certificate) : problem;

@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.transport.tls.PlainTextDetection;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;

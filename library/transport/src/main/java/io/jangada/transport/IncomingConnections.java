@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.transport.tls.TlsDetection;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
@@ -71,7 +72,7 @@ final class IncomingConnections {
                         context.threads().configure(channel, context.config().timing());
                         TlsEndpoint tls = context.tls();
                         if (tls != null) {
-                            channel.pipeline().addLast(new TlsDetection(tls));
+                            channel.pipeline().addLast(new TlsDetection(tls::listening, () -> {}));
                         }
                         channel.pipeline().addLast(new IncomingConnection(context, peers, IncomingConnections.this));
                     }

@@ -12,11 +12,9 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +49,9 @@ final class PeerCertificates {
         if (handler == null) {
             return settings.acceptsPlainText()
                     ? null
-                    : "it does not use TLS, but this node requires it; configure TLS on " + nameOf(peer);
+                    : "it does not use TLS, but this node requires it; configure TLS on " + nameOf(peer)
+                            + " with the same secret or authority. If it runs release 0.7.0, or until all have the"
+                            + " secret, call acceptPlainText() on the other nodes";
         }
         if (!credentials.isMutual()) {
             return null;
@@ -92,7 +92,7 @@ final class PeerCertificates {
             return null;
         }
         String revoked = revoked(channel);
-        if (revoked != null) {
+        if (revoked != null || credentials.isSecret()) {
             return revoked;
         }
         X509Certificate certificate = chain(handler)[0];
@@ -157,15 +157,7 @@ final class PeerCertificates {
     @Nullable
     String revoked(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
-        if (handler == null) {
-            return null;
-        }
-        return Arrays.stream(chain(handler))
-                .filter(credentials::isRevoked)
-                .findFirst()
-                .map(certificate ->
-                        CertificateText.describe(certificate) + " has been revoked; replace it by a new one")
-                .orElse(null);
+        return handler == null ? null : credentials.revocationOf(handler.engine().getSession());
     }
 
     private static String nameOf(NodeId peer) {
@@ -173,12 +165,7 @@ final class PeerCertificates {
     }
 
     private static X509Certificate[] chain(SslHandler handler) {
-        try {
-            return Arrays.stream(handler.engine().getSession().getPeerCertificates())
-                    .toArray(X509Certificate[]::new);
-        } catch (SSLPeerUnverifiedException e) {
-            return new X509Certificate[0];
-        }
+        return TlsSetup.certificatesOf(handler.engine().getSession());
     }
 
     private static String describe(Collection<List<?>> names) {

@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.transport.tls.Port;
 import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
@@ -66,7 +67,7 @@ public final class TcpTransport implements Transport {
     /**
      * Starts to listen and to connect to the peers, with TLS.
      *
-     * @param tls null for connections in plain text
+     * @param tls null for the {@link TransportConfig#protection} of the configuration
      * @throws IOException if the listen address or a file of TLS cannot be used. The message contains the address or
      *     the path, and what to do. No thread or socket remains.
      */
@@ -79,7 +80,7 @@ public final class TcpTransport implements Transport {
         Counters counters = new Counters();
         LogThrottle throttle = new LogThrottle(System::nanoTime);
         MemberDirectory directory = new MemberDirectory(config, throttle);
-        TlsEndpoint endpoint = tls == null ? null : TlsEndpoint.open(tls, config, directory);
+        TlsEndpoint endpoint = TlsEndpoint.open(tls, config, directory);
         Receivers receivers = new Receivers(counters, throttle);
         TransportContext context = new TransportContext(
                 config,
@@ -123,6 +124,10 @@ public final class TcpTransport implements Transport {
      * @throws IOException if the address cannot be used. The message contains the address and what to do
      */
     public InetSocketAddress alsoListen(InetSocketAddress address) throws IOException {
+        TlsEndpoint tls = context.tls();
+        if (tls != null && tls.isSecret()) {
+            Port.PEERS.requireProtected(context.config().protection(), address);
+        }
         return incoming.listen(address);
     }
 

@@ -1,5 +1,12 @@
 package io.jangada.transport;
 
+import static java.util.Objects.requireNonNullElse;
+
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.net.InetSocketAddress;
+import io.jangada.transport.tls.Port;
+import io.jangada.api.Protection;
 import io.jangada.transport.tls.GuardedSslHandler;
 import io.jangada.transport.tls.TlsSetup;
 import io.netty.handler.ssl.SslHandler;
@@ -24,9 +31,9 @@ final class TlsEndpoint implements AutoCloseable {
     private final int handshakeTimeoutMillis;
     private final ThreadPoolExecutor executor;
 
-    private TlsEndpoint(PeerTls settings, TransportConfig config, MemberDirectory directory) throws IOException {
+    private TlsEndpoint(PeerTls settings, TlsSetup credentials, TransportConfig config, MemberDirectory directory) {
         this.settings = settings;
-        this.credentials = settings.open();
+        this.credentials = credentials;
         this.certificates = new PeerCertificates(credentials, settings, directory);
         this.handshakeTimeoutMillis = config.timing().handshakeTimeoutMillis();
         this.executor = new ThreadPoolExecutor(1, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
@@ -38,12 +45,32 @@ final class TlsEndpoint implements AutoCloseable {
     }
 
     /**
-     * Reads the certificates.
+     * Reads the certificates, or else the secret. Returns null for plain text.
      *
      * @throws IOException if a file cannot be used. The message contains its path, the reason and what to do
      */
-    static TlsEndpoint open(PeerTls settings, TransportConfig config, MemberDirectory directory) throws IOException {
-        return new TlsEndpoint(settings, config, directory);
+    static @Nullable TlsEndpoint open(@Nullable PeerTls tls, TransportConfig config, MemberDirectory directory)
+            throws IOException {
+        Protection protection = config.protection();
+        if (tls != null && protection.isExplicit()) {
+            throw new IllegalStateException("Cannot use TLS with secret() or insecure(). Remove one of them");
+        }
+        InetSocketAddress reached = requireNonNullElse(config.advertised(), config.listen());
+        TlsSetup credentials =
+                tls != null ? tls.open() : Port.PEERS.open(protection, true, List.of(config.listen(), reached));
+        // A secret needs none of the rules for certificates.
+        PeerTls rules = tls != null ? tls : PeerTls.withoutAuthentication();
+        return credentials == null
+                ? null
+                : new TlsEndpoint(
+                        protection.acceptsPlainText() ? rules.withPlainText(true) : rules,
+                        credentials,
+                        config,
+                        directory);
+    }
+
+    boolean isSecret() {
+        return credentials.isSecret();
     }
 
     /** Returns whether this node also talks to nodes that do not use TLS. */

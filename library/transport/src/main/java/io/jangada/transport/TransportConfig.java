@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *     exceeds one core.
  * @param whenDisowned gets the explanation of a peer that refuses this node because of its incarnation. It is called on
  *     a thread of the transport.
+ * @param protection how peers are checked, unless the transport is started with a {@link PeerTls}
  */
 public record TransportConfig(
         ClusterId cluster,
@@ -42,7 +44,8 @@ public record TransportConfig(
         @Nullable InetSocketAddress advertised,
         long incarnation,
         int ioThreads,
-        Consumer<String> whenDisowned) {
+        Consumer<String> whenDisowned,
+        Protection protection) {
 
     /** The maximum length of a host name in DNS. */
     private static final int MAX_HOST_LENGTH = 255;
@@ -85,7 +88,8 @@ public record TransportConfig(
                 null,
                 0,
                 1,
-                why -> {});
+                why -> {},
+                Protection.DEFAULT);
     }
 
     public TransportConfig withLimits(TransportLimits newLimits) {
@@ -116,6 +120,10 @@ public record TransportConfig(
         return copy(values -> values.whenDisowned = newWhenDisowned);
     }
 
+    public TransportConfig withProtection(Protection newProtection) {
+        return copy(values -> values.protection = newProtection);
+    }
+
     /** Returns a copy in which this change is made to the optional values. */
     private TransportConfig copy(Consumer<OptionalValues> change) {
         OptionalValues values = new OptionalValues(this);
@@ -131,7 +139,8 @@ public record TransportConfig(
                 values.advertised,
                 values.incarnation,
                 values.ioThreads,
-                values.whenDisowned);
+                values.whenDisowned,
+                values.protection);
     }
 
     /** The values that {@link #of} sets to defaults. */
@@ -143,6 +152,7 @@ public record TransportConfig(
         private long incarnation;
         private int ioThreads;
         private Consumer<String> whenDisowned;
+        private Protection protection;
 
         private OptionalValues(TransportConfig config) {
             limits = config.limits;
@@ -152,6 +162,7 @@ public record TransportConfig(
             incarnation = config.incarnation;
             ioThreads = config.ioThreads;
             whenDisowned = config.whenDisowned;
+            protection = config.protection;
         }
     }
 

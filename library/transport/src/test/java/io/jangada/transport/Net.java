@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.FreePorts;
@@ -34,6 +35,6 @@ final class Net {
 
     static TransportConfig config(NodeId self, Map<NodeId, InetSocketAddress> addresses) {
         InetSocketAddress listen = addresses.getOrDefault(self, at(0));
-        return TransportConfig.of(CLUSTER, self, listen, addresses).withTiming(TIMING);
+        return TransportConfig.of(CLUSTER, self, listen, addresses).withTiming(TIMING).withProtection(Protection.NONE);
     }
 }

@@ -31,7 +31,7 @@ final class CertsCommand extends CommandGroup {
     int init(
             @Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "certs", description = FOLDER) Path folder,
             @Option(names = "--days", paramLabel = "DAYS", defaultValue = "3650", description = DAYS) int days) {
-        return run(() -> {
+        return create(() -> {
             Path certificate = new CertificateFolder(folder).createAuthority(validity(days));
             out().println("Created " + certificate + " for all members and clients, and ca.key to sign certificates.");
         });
@@ -59,7 +59,7 @@ final class CertsCommand extends CommandGroup {
                     boolean shared,
             @Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "certs", description = FOLDER) Path folder,
             @Option(names = "--days", paramLabel = "DAYS", defaultValue = "365", description = DAYS) int days) {
-        return run(() -> {
+        return create(() -> {
             List<String> given = hosts == null ? List.of() : hosts;
             if (given.isEmpty() && !client) {
                 throw new ConfigException("The certificate of a member needs the hosts of its URLs. Add --host HOST,"
@@ -91,11 +91,11 @@ final class CertsCommand extends CommandGroup {
     }
 
     /** Creates files. */
-    private interface Creation {
+    interface Creation {
         void run() throws IOException;
     }
 
-    private static int run(Creation creation) {
+    static int create(Creation creation) {
         try {
             creation.run();
             return ExitCode.OK;

@@ -92,6 +92,7 @@ public final class Main {
         commands.put("group", GroupCommand::commandLine);
         commands.put("host", HostCommand::commandLine);
         commands.put("certs", CertsCommand::new);
+        commands.put("secret", SecretCommand::new);
         commands.put("bench", () -> new CommandLine(new BenchCommand())
                 .addSubcommand("put", new BenchPutCommand())
                 .addSubcommand("watch", new BenchWatchCommand()));

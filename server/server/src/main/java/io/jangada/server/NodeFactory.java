@@ -117,6 +117,8 @@ record NodeFactory(
             config.listenPeerUrls().stream().skip(1).forEach(url -> node.alsoListen(url.address()));
             if (tls != null) {
                 node.tls(tls);
+            } else {
+                node.insecure();
             }
         }
         RaftNode<KvResponse> started = node.start();

@@ -76,7 +76,7 @@ public final class FrameReader {
     private static void checkPreface(ByteBuffer bytes) throws ProtocolException {
         if (bytes.getInt() != FrameType.MAGIC) {
             throw new ProtocolException("it does not speak the client protocol of Jangada. Use the port of a"
-                    + " RemoteServer, and TLS on both sides or on neither");
+                    + " RemoteServer, and a secret or TLS on both sides");
         }
     }
 

@@ -33,7 +33,11 @@ public final class TlsCredentials {
     private final SSLContext resuming;
 
     private TlsCredentials(
-            List<X509Certificate> chain, PrivateKey key, Set<X509Certificate> authorities, Revocations revocations)
+            List<X509Certificate> chain,
+            PrivateKey key,
+            Set<X509Certificate> authorities,
+            Revocations revocations,
+            @Nullable SecretTrust secrets)
             throws GeneralSecurityException {
         this.chain = List.copyOf(chain);
         this.key = key;
@@ -41,7 +45,7 @@ public final class TlsCredentials {
         this.revocations = revocations;
         this.keyManager = new OwnKey(key, this.chain);
         this.trustManager =
-                authorities.isEmpty() ? null : new AuthorityTrust(authorities, revocations, InstantSource.system());
+                authorities.isEmpty() ? secrets : new AuthorityTrust(authorities, revocations, InstantSource.system());
         this.resuming = context(null);
     }
 
@@ -56,7 +60,12 @@ public final class TlsCredentials {
 
     /** Returns credentials that are in no file and accept no certificates. */
     public static TlsCredentials of(KeyedCertificate own) throws GeneralSecurityException {
-        return new TlsCredentials(List.of(own.certificate()), own.key(), Set.of(), Revocations.NONE);
+        return new TlsCredentials(List.of(own.certificate()), own.key(), Set.of(), Revocations.NONE, null);
+    }
+
+    static TlsCredentials of(List<X509Certificate> chain, PrivateKey key, SecretTrust secrets)
+            throws GeneralSecurityException {
+        return new TlsCredentials(chain, key, Set.of(), Revocations.NONE, secrets);
     }
 
     static TlsCredentials of(TlsFileContents files) throws IOException {
@@ -72,7 +81,7 @@ public final class TlsCredentials {
         Revocations revocations = revoked == null ? Revocations.NONE : Revocations.read(revoked);
         Set<X509Certificate> authorities = trusted == null ? Set.of() : new LinkedHashSet<>(trusted.certificates());
         try {
-            return new TlsCredentials(chain, key, authorities, revocations);
+            return new TlsCredentials(chain, key, authorities, revocations, null);
         } catch (GeneralSecurityException e) {
             throw new IOException("Cannot use TLS with " + files.certificates() + ": " + e.getMessage(), e);
         }
@@ -141,6 +150,24 @@ public final class TlsCredentials {
     /** Returns the own certificate and the intermediate certificates of its chain. */
     public List<X509Certificate> chain() {
         return chain;
+    }
+
+    /** Returns whether these credentials come from a secret, whose certificates name no hosts. */
+    boolean isSecret() {
+        return trustManager instanceof SecretTrust;
+    }
+
+    /** Returns why the certificates of an open connection are not accepted after a change of the files, or null. */
+    @Nullable
+    String revocationOf(X509Certificate[] other) {
+        if (trustManager instanceof SecretTrust secrets) {
+            return secrets.accepts(other) ? null : "its secret has been removed";
+        }
+        return Stream.of(other)
+                .filter(this::isRevoked)
+                .findFirst()
+                .map(found -> CertificateText.describe(found) + " has been revoked; replace it by a new one")
+                .orElse(null);
     }
 
     /** Returns whether the revocation lists contain this certificate. */

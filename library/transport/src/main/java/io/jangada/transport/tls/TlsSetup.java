@@ -1,5 +1,8 @@
 package io.jangada.transport.tls;
 
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import java.io.ByteArrayInputStream;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.CertificateProfile.Use;
 import io.jangada.transport.x509.KeyedCertificate;
@@ -76,6 +79,10 @@ public final class TlsSetup implements AutoCloseable {
         }
     }
 
+    static TlsSetup ofSecret(WatchedCredentials secret) {
+        return new TlsSetup(() -> secret.current().context(), secret::current, true, secret);
+    }
+
     /**
      * Uses credentials that never change. If {@code mutual}, clients need a certificate. The result need not be closed.
      */
@@ -99,7 +106,7 @@ public final class TlsSetup implements AutoCloseable {
         KeyedCertificate own = KeyedCertificate.selfSigned(
                 CertificateProfile.tls("jangada", List.of(), Set.of(Use.SERVER, Use.CLIENT), Duration.ofDays(3_650)));
         return ofContext(
-                TlsCredentials.newContext(new OwnKey(own.key(), List.of(own.certificate())), new AnyCertificate()),
+                TlsCredentials.newContext(new OwnKey(own.key(), List.of(own.certificate())), ChainTrust.any()),
                 false);
     }
 
@@ -116,7 +123,7 @@ public final class TlsSetup implements AutoCloseable {
      * explained. Call {@link #requireTrusted} after the handshake.
      */
     public SSLEngine uncheckedServerEngine() {
-        return serverEngine(authorities -> new AnyCertificate());
+        return serverEngine(authorities -> ChainTrust.any());
     }
 
     /** Returns an engine for an outgoing connection. If {@code server} is null, the caller checks the host name. */
@@ -130,10 +137,10 @@ public final class TlsSetup implements AutoCloseable {
         return engine;
     }
 
-    /** Adds TLS to an incoming connection. The caller closes the plain socket. */
-    public SSLSocket accept(Socket plain) throws IOException {
+    /** Adds TLS to an incoming connection, of which the caller has read these bytes. It closes the plain socket. */
+    public SSLSocket accept(Socket plain, byte[] consumed) throws IOException {
         SSLSocket socket = (SSLSocket)
-                incoming(UnaryOperator.identity()).getSocketFactory().createSocket(plain, null, false);
+                incoming(UnaryOperator.identity()).getSocketFactory().createSocket(plain, new ByteArrayInputStream(consumed), false);
         socket.setSSLParameters(forServer(socket.getSSLParameters()));
         return socket;
     }
@@ -182,9 +189,24 @@ public final class TlsSetup implements AutoCloseable {
         }
     }
 
-    /** Returns whether a certificate was revoked, perhaps after its connection was opened. */
-    public boolean isRevoked(X509Certificate certificate) {
-        return own != null && own.get().isRevoked(certificate);
+    /** Returns whether the credentials come from a secret. Its certificates name neither hosts nor callers. */
+    public boolean isSecret() {
+        return own != null && own.get().isSecret();
+    }
+
+    /** Returns why the other side is not accepted, if it was revoked after its handshake. Otherwise returns null. */
+    public @Nullable String revocationOf(SSLSession session) {
+        X509Certificate[] chain = certificatesOf(session);
+        return own == null || chain.length == 0 ? null : own.get().revocationOf(chain);
+    }
+
+    /** Returns the certificates of the other side, which may be none. */
+    public static X509Certificate[] certificatesOf(SSLSession session) {
+        try {
+            return Stream.of(session.getPeerCertificates()).toArray(X509Certificate[]::new);
+        } catch (SSLPeerUnverifiedException e) {
+            return new X509Certificate[0];
+        }
     }
 
     /** Returns when the first own certificate expires; empty for a context. */

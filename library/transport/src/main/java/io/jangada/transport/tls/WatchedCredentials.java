@@ -29,6 +29,7 @@ final class WatchedCredentials implements AutoCloseable {
 
     private final String use;
     private final TlsFiles files;
+    private final Parser parser;
     private final Supplier<Instant> clock;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledThreadPoolExecutor timer;
@@ -44,12 +45,18 @@ final class WatchedCredentials implements AutoCloseable {
     private String lastProblem = "";
     private @Nullable Instant warned;
 
-    private WatchedCredentials(String use, TlsFiles files, Supplier<Instant> clock) throws IOException {
+    /** Turns the content of the files into credentials. */
+    interface Parser {
+        TlsCredentials parse(TlsFileContents files) throws IOException;
+    }
+
+    private WatchedCredentials(String use, TlsFiles files, Parser parser, Supplier<Instant> clock) throws IOException {
+        this.parser = parser;
         this.use = use;
         this.files = files;
         this.clock = clock;
         this.seen = TlsFileContents.read(files);
-        this.current = TlsCredentials.of(seen);
+        this.current = parser.parse(seen);
         this.timer = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, "jangada-tls-files");
             thread.setDaemon(true);
@@ -65,7 +72,12 @@ final class WatchedCredentials implements AutoCloseable {
      * @throws IOException if a file cannot be used. The message contains its path, the reason and what to do
      */
     static WatchedCredentials open(String use, TlsFiles files) throws IOException {
-        WatchedCredentials opened = open(use, files, Instant::now);
+        return start(use, files, TlsCredentials::of);
+    }
+
+    /** Opens files of another format, as {@link #open(String, TlsFiles)} does. */
+    static WatchedCredentials start(String use, TlsFiles files, Parser parser) throws IOException {
+        WatchedCredentials opened = new WatchedCredentials(use, files, parser, Instant::now);
         long millis = INTERVAL.toMillis();
         opened.timer.scheduleWithFixedDelay(opened::check, millis, millis, TimeUnit.MILLISECONDS);
         return opened;
@@ -73,7 +85,7 @@ final class WatchedCredentials implements AutoCloseable {
 
     /** Opens the files without regular checks, for tests that call {@link #check}. */
     static WatchedCredentials open(String use, TlsFiles files, Supplier<Instant> clock) throws IOException {
-        return new WatchedCredentials(use, files, clock);
+        return new WatchedCredentials(use, files, TlsCredentials::of, clock);
     }
 
     /** Returns the credentials for the next connection. */
@@ -96,7 +108,7 @@ final class WatchedCredentials implements AutoCloseable {
                 next = null;
             } else if (changed) {
                 changed = false;
-                next = TlsCredentials.of(found);
+                next = parser.parse(found);
             }
             if (next != null) {
                 useIfValid(next);
@@ -119,10 +131,12 @@ final class WatchedCredentials implements AutoCloseable {
         lastProblem = "";
         warned = null;
         LOG.info(
-                "read the changed TLS files for {}; new connections use {}, which is valid until {}",
+                "read the changed TLS files for {}; new connections use {}",
                 use,
-                CertificateText.describe(found.chain().get(0)),
-                found.earliestExpiry());
+                found.isSecret()
+                        ? "each secret in " + files.key() + ", which has " + found.chain().size()
+                        : CertificateText.describe(found.chain().get(0)) + ", which is valid until "
+                                + found.earliestExpiry());
         listeners.forEach(Runnable::run);
     }
 

@@ -67,21 +67,24 @@ final class CertificateWriter {
 
     /** Returns the content with its signature, as in certificates and revocation lists. */
     byte[] signed(byte[] content) throws GeneralSecurityException {
-        Signature signature = Signature.getInstance(isRsa() ? "SHA256withRSA" : "SHA256withECDSA");
+        Signature signature = Signature.getInstance(
+                switch (issuerKey.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "EdDSA" -> "Ed25519";
+                    default -> "SHA256withECDSA";
+                });
         signature.initSign(issuerKey);
         signature.update(content);
         return Der.sequence(content, algorithm(), Der.bitString(signature.sign()));
     }
 
-    private boolean isRsa() {
-        return issuerKey.getAlgorithm().equals("RSA");
-    }
-
     /** Returns the algorithm of the signature. */
     byte[] algorithm() {
-        return isRsa()
-                ? Der.sequence(Der.identifier("1.2.840.113549.1.1.11"), Der.nothing())
-                : Der.sequence(Der.identifier("1.2.840.10045.4.3.2"));
+        return switch (issuerKey.getAlgorithm()) {
+            case "RSA" -> Der.sequence(Der.identifier("1.2.840.113549.1.1.11"), Der.nothing());
+            case "EdDSA" -> Der.sequence(Der.identifier("1.3.101.112"));
+            default -> Der.sequence(Der.identifier("1.2.840.10045.4.3.2"));
+        };
     }
 
     private byte[] extensions(CertificateProfile profile, PublicKey key) throws GeneralSecurityException {

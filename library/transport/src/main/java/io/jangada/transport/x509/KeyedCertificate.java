@@ -1,5 +1,10 @@
 package io.jangada.transport.x509;
 
+import io.jangada.transport.x509.CertificateProfile.Use;
+import java.util.Set;
+import java.util.List;
+import java.time.Instant;
+import java.security.PublicKey;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -35,6 +40,15 @@ public record KeyedCertificate(X509Certificate certificate, PrivateKey key) {
         } catch (GeneralSecurityException e) {
             throw missingAlgorithm(e);
         }
+    }
+
+    /** Returns a certificate for clients and servers that names no host, and is valid whatever the clocks show. */
+    public static X509Certificate certify(PublicKey key, KeyPair signer) throws GeneralSecurityException {
+        Set<Use> uses = Set.of(Use.SERVER, Use.CLIENT);
+        // This end means "no expiration date" (RFC 5280, §4.1.2.5).
+        Instant end = Instant.parse("9999-12-31T23:59:59Z");
+        return new CertificateWriter(signer.getPrivate(), signer.getPublic(), null)
+                .write(new CertificateProfile("jangada", List.of(), List.of(), uses, Instant.EPOCH, end), key);
     }
 
     private static KeyPair newKey() throws GeneralSecurityException {

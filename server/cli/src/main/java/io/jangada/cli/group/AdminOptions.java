@@ -35,6 +35,16 @@ final class AdminOptions {
     private @Nullable List<String> endpoints;
 
     @Option(
+            names = "--secret",
+            paramLabel = "FILE",
+            defaultValue = "${env:JANGADA_ADMIN_SECRET}",
+            description = "Secret of the members or of an administrator. Default: JANGADA_ADMIN_SECRET.")
+    private @Nullable Path secret;
+
+    @Option(names = "--insecure", description = "Call in plain text, as servers of release 0.7.0 need it.")
+    private boolean insecure;
+
+    @Option(
             names = "--cacert",
             paramLabel = "FILE",
             defaultValue = "${env:JANGADA_ADMIN_CACERT}",
@@ -117,12 +127,14 @@ final class AdminOptions {
             GroupAdmin admin = GroupAdmin.of(
                             endpoints.stream().map(String::strip).toList())
                     .withTimeout(Duration.ofMillis(timeoutMillis));
-            if (certificates != null && key != null && authorities != null) {
+            if (Stream.of(secret != null, insecure, key != null).filter(set -> set).count() > 1) {
+                throw new ConfigException("Give only one of --secret, --insecure and --key, or of their variables.");
+            } else if (certificates != null && key != null && authorities != null) {
                 return admin.withTls(certificates, key, authorities);
             } else if (certificates != null || key != null || authorities != null) {
                 throw new ConfigException("--cert, --key and --cacert belong together. Give all or none.");
             }
-            return admin;
+            return secret != null ? admin.withSecret(secret) : insecure ? admin.insecure() : admin;
         } catch (IOException | IllegalArgumentException e) {
             throw new ConfigException(e.getMessage() + ".");
         }

@@ -1,4 +1,4 @@
-package io.jangada.transport;
+package io.jangada.transport.tls;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -10,7 +10,10 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
  * Ends the TLS handshake of an outgoing connection if the peer answers in plain text, which begins with "J". Netty
  * takes this answer for the start of an SSLv2 message and waits for its end. Then removes itself.
  */
-final class PlainTextDetection extends ChannelInboundHandlerAdapter {
+public final class PlainTextDetection extends ChannelInboundHandlerAdapter {
+    /** Creates a handler for one connection. */
+    public PlainTextDetection() {}
+
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ctx.pipeline().remove(this);
