@@ -121,6 +121,8 @@ class GroupNamesTest {
                 }
                 return method.getName().equals("equals") ? true : null;
             }));
+            // A write that began before the listener was added is not reported.
+            node.barrier(Duration.ofMinutes(1)).join();
             node.propose(new byte[1]).join();
             assertThat(log.await("the metrics listener")).startsWith(PREFIX);
         }

@@ -86,7 +86,7 @@ class MemberListTest {
         further = builder -> builder.tls(tls);
         start(list(3), 0, 1);
         awaitText(0, addresses.get(2) + ": Connection refused");
-        further = builder -> {};
+        further = Jangada::insecure;
         start(list(3), 2);
         awaitText(2, "configure TLS");
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain Replicated.Builder#serve serve} it. Retries, errors and threads are those of {@link RemoteClient}.
  *
  * <pre>{@code
- * try (ReplicatedClient<Bank> bank = ReplicatedClient.start(List.of("10.0.0.1:7100", "10.0.0.2:7100"))) {
+ * try (ReplicatedClient<Bank> bank = ReplicatedClient.start(addresses, client -> client.secret(file))) {
  *     long balance = bank.execute(new Deposit("ana", 500)).join();
  * }
  * }</pre>
@@ -45,13 +45,13 @@ public final class ReplicatedClient<S> implements AutoCloseable {
         this.remote = remote;
     }
 
-    /** Returns a client that connects to these {@code host:port} addresses in the background. */
+    /** Returns a client that connects to these loopback addresses, as {@code host:port}, in the background. */
     public static <S> ReplicatedClient<S> start(List<String> addresses) throws IOException {
         return start(addresses, client -> {});
     }
 
     /**
-     * Returns a client with further settings, such as TLS. The function must not start the client. If it sets
+     * Returns a client with further settings, such as a secret. The function must not start the client. If it sets
      * {@code options}, they need {@code withWaiting(true)} to wait under backpressure.
      */
     public static <S> ReplicatedClient<S> start(List<String> addresses, Consumer<RemoteClient.Builder<?>> settings)

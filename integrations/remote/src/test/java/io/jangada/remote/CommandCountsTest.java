@@ -43,7 +43,7 @@ class CommandCountsTest {
         });
         Completions completions = new Completions(loop, Network.BLOCKING, SessionClock.system());
         ClientContext context = new ClientContext(network, counted, completions, "default", false, PATIENT, 1_000);
-        ServerLinks links = new ServerLinks(context, List.of(address(group.serve(1))));
+        ServerLinks links = new ServerLinks(context, List.of(address(group.serve(group.serverOf(1).insecure()))));
         Router router = new Router(context, links, GroupId.FIRST);
         loop.execute(router::start);
         loop.execute(links::start);

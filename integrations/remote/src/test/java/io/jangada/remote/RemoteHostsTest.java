@@ -105,7 +105,7 @@ class RemoteHostsTest {
     }
 
     private RemoteServer host() throws IOException {
-        return group.own(RemoteServer.forHost().limits(LIMITS).start("127.0.0.1:0"));
+        return group.own(RemoteServer.forHost().limits(LIMITS).acceptPlainText().start("127.0.0.1:0"));
     }
 
     private Replica serve(RemoteServer host, GroupId id, String answer) {
@@ -335,7 +335,7 @@ class RemoteHostsTest {
 
     @Test
     void framesOfTheOtherVersionAndRequestsWithoutAGroupEndTheConnection() throws Exception {
-        assertThat(group.own(new RawClient(group.serve(1))).greet().ask(new FrameBody.Select(SEVEN)))
+        assertThat(group.own(new RawClient(group.serve(group.serverOf(1).insecure()))).greet().ask(new FrameBody.Select(SEVEN)))
                 .isNull();
         RawClient client = group.own(new RawClient(host().address()));
         assertThat(client.ask(new FrameBody.Hello(1, 9, "default"))).asString().contains("version=3");

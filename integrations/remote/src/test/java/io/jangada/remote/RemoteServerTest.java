@@ -37,8 +37,9 @@ class RemoteServerTest {
         return group.own(new RawClient(server));
     }
 
+    /** Raw clients use plain text, and the others TLS. */
     private InetSocketAddress serve(RemoteLimits limits) throws IOException {
-        return group.serve(group.serverOf(1).limits(limits));
+        return group.serve(group.serverOf(1).limits(limits).acceptPlainText());
     }
 
     private static FrameBody command(byte[] bytes) {
@@ -51,14 +52,14 @@ class RemoteServerTest {
 
     @Test
     void aClientWithoutACommonVersionIsRefused() throws Exception {
-        RawClient client = raw(group.serve(1));
+        RawClient client = raw(serve(LIMITS));
         assertThat(client.ask(new FrameBody.Hello(2, 3, "default"))).asString().contains("version 1", "2 to 3");
         assertThat(client.next()).isNull();
     }
 
     @Test
     void invalidRequestsEndTheConnectionAndDoNotReachTheLog() throws Exception {
-        InetSocketAddress server = group.serve(1);
+        InetSocketAddress server = serve(LIMITS);
         assertThat(raw(server).ask(command(SessionCommand.open(1)))).isNull();
         assertThat(raw(server).greet().ask(command(bytes("not a command")))).isNull();
         assertThat(raw(server).greet().ask(command(SessionCommand.setLimits(SessionLimits.DEFAULT, 1))))
@@ -70,7 +71,7 @@ class RemoteServerTest {
     @Test
     void theClockOfAClientDoesNotExpireOtherSessions() throws Exception {
         group.cluster.propose(SessionCommand.open(System.currentTimeMillis()));
-        raw(group.serve(1)).greet().ask(command(SessionCommand.open(SessionCommand.MAX_NOW_MILLIS)));
+        raw(serve(LIMITS)).greet().ask(command(SessionCommand.open(SessionCommand.MAX_NOW_MILLIS)));
         group.cluster.verify(machine -> assertThat(machine.sessionCount()).isEqualTo(2));
     }
 
@@ -88,7 +89,7 @@ class RemoteServerTest {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(60_000);
             socket.connect(serve(LIMITS.withIdleTimeout(Duration.ofMillis(40))));
-            assertThat(text(socket.getInputStream().readAllBytes())).isEqualTo("JGRC");
+            assertThat(socket.getInputStream().readAllBytes()).isEmpty();
         }
     }
 

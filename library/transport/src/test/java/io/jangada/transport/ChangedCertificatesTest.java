@@ -60,7 +60,7 @@ class ChangedCertificatesTest {
         Path own = folder.resolve(node.toString());
         PeerTls tls = PeerTls.ofFiles(own.resolve("own.crt"), own.resolve("own.key"), own.resolve("ca.crt"))
                 .withRevocations(own.resolve("ca.crl"));
-        TcpTransport transport = TcpTransport.start(Net.config(node, addresses), tls);
+        TcpTransport transport = TcpTransport.start(Net.forTls(node, addresses), tls);
         Recorder receiver = new Recorder();
         transport.register(GROUP, receiver);
         transports.put(node, transport);

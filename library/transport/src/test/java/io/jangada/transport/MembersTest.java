@@ -5,6 +5,7 @@ import static io.jangada.transport.Net.N2;
 import static io.jangada.transport.Net.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.Protection;
 import io.jangada.api.GroupId;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
@@ -85,7 +86,8 @@ class MembersTest {
         Recorder atJoiner = new Recorder();
         TransportConfig everywhere = TransportConfig.of(
                         Net.CLUSTER, N1, InetSocketAddress.createUnresolved("0.0.0.0", 0), Map.of())
-                .withTiming(HASTY);
+                .withTiming(HASTY)
+                .withProtection(Protection.NONE);
         try (TcpTransport leader = start(everywhere, atLeader);
                 TcpTransport joiner = alone(N2, atJoiner)) {
             leader.members(GROUP, Membership.ofVoters(Map.of(N1, MemberInfo.UNKNOWN, N2, at(joiner))));

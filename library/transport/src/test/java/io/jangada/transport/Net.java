@@ -37,4 +37,9 @@ final class Net {
         InetSocketAddress listen = addresses.getOrDefault(self, at(0));
         return TransportConfig.of(CLUSTER, self, listen, addresses).withTiming(TIMING).withProtection(Protection.NONE);
     }
+
+    /** Returns a configuration for a transport that gets certificates. */
+    static TransportConfig forTls(NodeId self, Map<NodeId, InetSocketAddress> addresses) {
+        return config(self, addresses).withProtection(Protection.DEFAULT);
+    }
 }

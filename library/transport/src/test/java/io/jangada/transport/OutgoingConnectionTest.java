@@ -5,6 +5,7 @@ import static io.jangada.transport.Net.N2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.core.message.AppendRequest;
@@ -144,7 +145,7 @@ class OutgoingConnectionTest {
                         new ClusterId(0xD2), N2, addresses.getOrDefault(N2, Net.at(0)), addresses)
                 .withTiming(Net.TIMING);
         try (TcpTransport t1 = TcpTransport.start(Net.config(N1, addresses));
-                TcpTransport t2 = TcpTransport.start(other)) {
+                TcpTransport t2 = TcpTransport.start(other.withProtection(Protection.NONE))) {
             String text = "it is node 2 of cluster d2, but node 1 belongs to cluster c1";
             log.awaitAny("WARN refused a connection from", text);
             log.awaitAny("WARN cannot connect to node 1", text);

@@ -3,6 +3,7 @@ package io.jangada.transport;
 import static io.jangada.transport.Net.N1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.Protection;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.HeartbeatRequest;
@@ -206,7 +207,7 @@ class PeerFuzzTest {
         TransportConfig config = TransportConfig.of(
                         Net.CLUSTER, HEALTHY, addresses.getOrDefault(HEALTHY, Net.at(0)), Map.of(N1, nodeAddress))
                 .withTiming(Net.TIMING);
-        try (TcpTransport peer = TcpTransport.start(config)) {
+        try (TcpTransport peer = TcpTransport.start(config.withProtection(Protection.NONE))) {
             peer.register(group, ofPeer);
             assertThat(ofPeer.nextConnected()).isEqualTo(N1);
             assertThat(ofNode.nextConnected()).isEqualTo(HEALTHY);

@@ -82,7 +82,7 @@ class PeerTlsTest {
     }
 
     private TcpTransport start(NodeId self, @Nullable PeerTls tls) throws IOException {
-        TcpTransport transport = TcpTransport.start(Net.config(self, addresses), tls);
+        TcpTransport transport = TcpTransport.start(tls == null ? Net.config(self, addresses) : Net.forTls(self, addresses), tls);
         transport.register(GROUP, self.equals(N1) ? at1 : at2);
         return transport;
     }
@@ -127,8 +127,8 @@ class PeerTlsTest {
     @ValueSource(booleans = {true, false})
     void messagesOfAllSizesArriveInOrder(boolean epoll) throws Exception {
         boolean available = epoll && NetThreads.epollAvailable();
-        try (TcpTransport t1 = TcpTransport.start(Net.config(N1, addresses), good("n1"), available);
-                TcpTransport t2 = TcpTransport.start(Net.config(N2, addresses), good("n2"), available)) {
+        try (TcpTransport t1 = TcpTransport.start(Net.forTls(N1, addresses), good("n1"), available);
+                TcpTransport t2 = TcpTransport.start(Net.forTls(N2, addresses), good("n2"), available)) {
             t1.register(GROUP, at1);
             t2.register(GROUP, at2);
             at1.nextConnected();
@@ -314,7 +314,7 @@ class PeerTlsTest {
                 tls(AUTHORITY.issue(TlsFolder.peer("n2", HOST).withUris(List.of("jangada:member:second"))), AUTHORITY);
         AddressReader reader = text -> AddressText.parse(text.substring(text.indexOf(' ') + 1));
         try (TcpTransport t1 =
-                TcpTransport.start(Net.config(N1, Map.of(N1, addresses.get(N1))).withAddresses(reader), first)) {
+                TcpTransport.start(Net.forTls(N1, Map.of(N1, addresses.get(N1))).withAddresses(reader), first)) {
             t1.register(GROUP, at1);
             t1.members(GROUP, members);
             try (TcpTransport t2 = start(N2, second)) {

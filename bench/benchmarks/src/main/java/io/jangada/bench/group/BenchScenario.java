@@ -20,6 +20,7 @@ enum BenchScenario {
     WARM_UP,
     COUNTERS,
     PAYLOAD,
+    PROTECTION,
     OUTSTANDING,
     MEMBERS,
     LOG_LENGTH,
@@ -47,6 +48,7 @@ enum BenchScenario {
             case WARM_UP -> WarmUp.run(setup);
             case COUNTERS -> RequestCounts.run(setup);
             case PAYLOAD -> new Sweeps(setup).payload();
+            case PROTECTION -> new Sweeps(setup).protection();
             case OUTSTANDING -> new Sweeps(setup).outstanding();
             case MEMBERS -> new Sweeps(setup).members();
             case LOG_LENGTH -> new Sweeps(setup).logLength();

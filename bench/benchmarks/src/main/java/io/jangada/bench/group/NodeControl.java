@@ -33,6 +33,9 @@ final class NodeControl {
     /** The system property for a {@link ScaledDisk} whose syncs take at least 5 ms. */
     static final String SLOW_SYNC = "jangada.bench.slowSync";
 
+    /** The system property for a node that uses plain text instead of a secret. */
+    static final String INSECURE = "jangada.bench.insecure";
+
     /** The length of a long log after a snapshot. */
     static final int TRAILING_ENTRIES = 1_000;
 
@@ -62,6 +65,9 @@ final class NodeControl {
                             Boolean.getBoolean(SLOW_SYNC) ? 5_000_000 : 0),
                     new LogIdentity(owner.cluster(), owner.node()),
                     LogOptions.DEFAULT));
+        }
+        if (Boolean.getBoolean(INSECURE)) {
+            builder.insecure();
         }
         this.machine = machine;
         this.node = builder.start();

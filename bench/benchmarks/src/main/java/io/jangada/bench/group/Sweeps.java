@@ -36,6 +36,19 @@ final class Sweeps {
         return table("Payload", "", "bytes", "in progress", "MB/s");
     }
 
+    /** Alternates the two clusters, so that a change of the machine's speed affects both. */
+    Table protection() throws IOException, InterruptedException {
+        for (int round = 0; round < 6; round++) {
+            boolean plain = round % 2 == 1;
+            setup.withCluster(Cluster.NODES, plain ? List.of(NodeControl.INSECURE) : List.of(), cluster -> {
+                for (int bytes : List.of(Load.SMALL, 4 << 10)) {
+                    add(bytes, measure(cluster, CLIENTS, bytes), plain ? "plain text" : "secret");
+                }
+            });
+        }
+        return table("Protection", "1,024 commands are in progress.", "bytes", "connections");
+    }
+
     Table outstanding() throws IOException, InterruptedException {
         setup.withCluster(Cluster.NODES, List.of(), cluster -> {
             for (int clients : List.of(1, 8, 64, 256, 1_024, 8_192)) {
