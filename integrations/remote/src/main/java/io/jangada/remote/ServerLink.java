@@ -34,7 +34,7 @@ final class ServerLink {
     /** The position among the links of the client. The configured addresses come first. */
     final long order;
 
-    /** Whether the next attempt uses plain text, because the server has answered in it. */
+    /** True if the next attempt uses plain text, because the server has answered in it. */
     boolean plainNext;
 
     private final ClientContext client;

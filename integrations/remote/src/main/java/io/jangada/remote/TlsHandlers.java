@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 final class TlsHandlers implements AutoCloseable {
     private final TlsSetup setup;
 
-    /** Whether connections in plain text are accepted too. */
+    /** True if connections in plain text are accepted too. */
     final boolean orPlain;
 
     private TlsHandlers(TlsSetup setup, boolean orPlain) {

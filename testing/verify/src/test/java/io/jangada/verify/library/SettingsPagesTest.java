@@ -3,6 +3,7 @@ package io.jangada.verify.library;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.HostBuilder;
 import io.jangada.Jangada;
 import io.jangada.RaftHost;
@@ -163,7 +164,9 @@ final class SettingsPagesTest {
         assertThat(table.keySet())
                 .as("methods under the heading %s of %s", heading, LIBRARY)
                 .hasSameElementsAs(Arrays.stream(builder.getMethods())
-                        .filter(method -> method.getReturnType() == builder)
+                        .filter(method -> method.getReturnType() == builder
+                                || (method.getDeclaringClass() == ProtectedBuilder.class
+                                        && method.getName().matches("secret|insecure|acceptPlainText")))
                         .filter(method -> !Modifier.isStatic(method.getModifiers()))
                         .map(Method::getName)
                         .toList());
