@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.transport.Secrets;
 import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationExtension;
@@ -435,6 +436,28 @@ class CoordinationStarterTest {
                     .execute(application.getBean(LockProvider.class).lock(job).orElseThrow()::unlock);
         }
         assertThat(group.instance("second").map("shedlock").entries()).isEmpty();
+    }
+
+    @Test
+    void membersAndClientsUseTheSecret(@TempDir Path folder) throws Exception {
+        List<String> addresses = FreePorts.addresses(2);
+        Secrets.create(folder.resolve("members"));
+        Secrets.deriveForClients(folder.resolve("members"), folder.resolve("clients"));
+        try (var member = application()
+                        .properties("jangada.id=1", "jangada.members.1=" + addresses.get(0))
+                        .properties("jangada.directory=" + folder.resolve("1"))
+                        .properties("jangada.secret=" + folder.resolve("members"))
+                        .properties("jangada-coordination.serve-clients=" + addresses.get(1))
+                        .properties("jangada-coordination.new-group-wait=0")
+                        .run();
+                var client = application()
+                        .properties("jangada-coordination.connect-to=" + addresses.get(1))
+                        .properties("jangada.secret=" + folder.resolve("clients"))
+                        .run()) {
+            client.getBean(Coordination.class).counter("c").addAndGet(1);
+            assertThat(member.getBean(Coordination.class).counter("c").addAndGet(1))
+                    .isEqualTo(2);
+        }
     }
 
     private static SslBundle bundle(TestCertificate signer) throws Exception {

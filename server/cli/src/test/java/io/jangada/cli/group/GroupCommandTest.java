@@ -62,6 +62,28 @@ final class GroupCommandTest {
     }
 
     @Test
+    void onlyTheSecretOfAnAdministratorOpensThePort(@TempDir Path folder) throws IOException {
+        PrintWriter quiet = new PrintWriter(new StringWriter());
+        String members = folder.resolve("members").toString();
+        assertThat(Main.run(quiet, quiet, "secret", "create", members)).isZero();
+        assertThat(Main.run(quiet, quiet, "secret", "create", members)).isOne();
+        for (String role : List.of("admin", "client")) {
+            assertThat(Main.run(quiet, quiet, "secret", role, members, members + "." + role))
+                    .isZero();
+        }
+        try (RaftHost host = host(folder.resolve("host"));
+                AdminServer server =
+                        AdminServer.forHost(host).secret(Path.of(members)).start("127.0.0.1:0")) {
+            assertThat(run(1, server, "group create 2a --on b")).contains("does not prove a secret");
+            assertThat(run(1, server, "group create 2a --on b --insecure")).contains("--secret");
+            assertThat(run(1, server, "group create 2a --on b --secret " + members + ".client"))
+                    .contains("only for the client");
+            assertThat(host.groups()).isEmpty();
+            run(0, server, "group create 2a --on b --secret " + members + ".admin");
+        }
+    }
+
+    @Test
     void groupsAreSavedAndRestoredOnANewHost(@TempDir Path folder) throws IOException {
         Path backups = folder.resolve("backups");
         try (RaftHost host = host(folder.resolve("old"));
