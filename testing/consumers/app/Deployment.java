@@ -80,9 +80,12 @@ public final class Deployment {
         }
     }
 
-    /** Replaces the first instances from the highest to the lowest, and waits only for readiness. */
+    /**
+     * Replaces the first instances from the highest to the lowest, and waits only for their readiness. Without a
+     * configured secret, further instances join when the leader has the longer list.
+     */
     private void roll(int count, boolean erases) throws Exception {
-        awaitReady();
+        awaitReady(count);
         for (int instance = count - 1; instance >= 0; instance--) {
             stop(instance);
             if (erases) {
@@ -92,7 +95,7 @@ public final class Deployment {
             } else {
                 start(instance);
             }
-            awaitReady();
+            awaitReady(count);
         }
     }
 
@@ -139,14 +142,14 @@ public final class Deployment {
         running.remove(instance);
     }
 
-    private void awaitReady() throws Exception {
-        for (int instance : running.keySet()) {
+    private void awaitReady(int count) throws Exception {
+        for (int instance = 0; instance < count; instance++) {
             awaitAnswer(instance, "/actuator/health/readiness", "\"UP\"");
         }
     }
 
     private void check(String step) throws Exception {
-        awaitReady();
+        awaitReady(listed);
         int before = column("ids", 0).size();
         for (int instance : running.keySet()) {
             awaitAnswer(instance, "/voters", listed + " of " + listed);

@@ -100,7 +100,8 @@ public final class Jangada<R extends @Nullable Object> {
      * <ul>
      *   <li>They bootstrap a group when every address reports that it has no data.
      *   <li>An instance with an empty data folder replaces the previous member at its address, through a quorum.
-     *   <li>An instance at a further address becomes a member. A shorter list removes none.
+     *   <li>An instance at a further address becomes a member once the leader lists it, or at once if all peers prove a
+     *       configured secret or certificate. A shorter list removes none.
      * </ul>
      *
      * <p>{@link #start} waits until the name of this instance resolves. {@link io.jangada.api.NodeStatus#ready} is true

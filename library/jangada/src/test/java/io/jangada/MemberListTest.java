@@ -75,14 +75,18 @@ class MemberListTest {
         assertThat(node(0).propose(new byte[1]).get()).isEqualTo(Integer.toString(++written));
     }
 
-    @Test
-    void aGroupFormsOnlyWithAllAddressesAndSurvivesARollingDeploymentWithoutVolumes() throws Exception {
+    private PeerTls certificate() throws Exception {
         TestCertificate authority = TestCertificate.authority("CA");
         TestCertificate own = authority.issue("node");
-        PeerTls tls = PeerTls.ofFiles(
+        return PeerTls.ofFiles(
                 Files.writeString(rig.path("crt"), own.certificatePem()),
                 Files.writeString(rig.path("key"), own.keyPem()),
                 Files.writeString(rig.path("ca"), authority.certificatePem()));
+    }
+
+    @Test
+    void aGroupFormsOnlyWithAllAddressesAndSurvivesARollingDeploymentWithoutVolumes() throws Exception {
+        PeerTls tls = certificate();
         further = builder -> builder.tls(tls);
         start(list(3), 0, 1);
         awaitText(0, addresses.get(2) + ": Connection refused");
@@ -102,6 +106,21 @@ class MemberListTest {
     }
 
     @Test
+    void aCertificateAdmitsAnInstanceThatTheLeaderDoesNotList() throws Exception {
+        PeerTls tls = certificate();
+        further = builder -> builder.tls(tls.withPlainText(true));
+        start(list(1), 0);
+        writeWhenReady();
+        start(list(2), 1);
+        awaitText(1, "deploy the longer list");
+
+        further = builder -> builder.tls(tls);
+        start(list(1), 0);
+        start(list(2), 1);
+        writeWhenReady();
+    }
+
+    @Test
     @Tag("slow")
     void aGroupWithIdsTakesAListAndGrowsAndShrinks() throws Exception {
         nodes.put(0, rig.start(rig.node(1, new Lines()).directory(rig.path("0-0"))));
@@ -109,6 +128,9 @@ class MemberListTest {
         start(list(3), 1, 2);
         awaitText(1, "to use a list of members");
         start(list(1), 0);
+        awaitText(1, "deploy the longer list");
+        assertThat(node(1).status().raft().lastIndex()).isZero();
+        start(list(3), 0);
         writeWhenReady();
 
         start(list(1).removing(addresses.subList(1, 3)), 0);

@@ -5,6 +5,7 @@ import static io.jangada.rig.Outcomes.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.rig.Outcomes;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
@@ -112,11 +113,11 @@ class SecondGroupTest {
     }
 
     @Test
-    void aMisconfiguredNodeWithoutAGroupDoesNotBlockTheMajority() throws Exception {
+    void aMisconfiguredFirstMemberIsNamed() throws Exception {
         rig.start(
                 single(1).cluster(new ClusterId(2)).directory(rig.path("other")).join());
         start(2, "new", false, Timing.DEFAULT);
-        assertThat(start(3, "new", false, Timing.DEFAULT).propose(new byte[1]).join())
-                .isEqualTo("1");
+        Outcomes.await(start(3, "new", false, Timing.DEFAULT), status -> String.valueOf(status.waitingFor())
+                .matches(".*\\(node 1 at [^;]*: it has not answered\\).*"));
     }
 }

@@ -4,6 +4,13 @@ import static io.jangada.rig.Outcomes.await;
 import static io.jangada.rig.Outcomes.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.transport.TcpTransport;
+import io.jangada.core.message.FoundingReport;
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.api.spi.Transport;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
@@ -50,6 +57,51 @@ class SplitBrainTest {
         return builder;
     }
 
+    /** Founds a group of three while one member has a wrong mount, and stops it. */
+    private void foundWithOtherFolderOf(int member) throws Exception {
+        List<RaftNode<String>> nodes = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            prefix = id == member ? "other" : "n";
+            nodes.add(rig.start(builder(id, 3)));
+        }
+        prefix = "n";
+        for (RaftNode<String> node : nodes) {
+            node.readBarrier().get();
+        }
+        rig.stopAll();
+    }
+
+    /** Lets two hosts found a group without its third member, as release 0.7.0 does, and stops them. */
+    private void foundAsLastRelease(int silent, int one, int other) throws Exception {
+        List<RaftNode<String>> nodes = new ArrayList<>();
+        for (int id : List.of(one, other)) {
+            RaftHost host = rig.start(rig.host(id)
+                    .directory(rig.path(prefix + id))
+                    .transport(config -> withEmptyPeer(TcpTransport.start(config), silent, config.self())));
+            int peer = one + other - id;
+            nodes.add(rig.start(RealRig.group(host, RealRig.GROUP, new Lines())
+                    .peer(silent, rig.address(silent))
+                    .peer(peer, rig.address(peer))));
+        }
+        for (RaftNode<String> node : nodes) {
+            node.readBarrier().get();
+        }
+        rig.stopAll();
+    }
+
+    private static Transport withEmptyPeer(Transport tcp, int peer, NodeId self) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            Object result = method.invoke(tcp, arguments);
+            if (method.getName().equals("register") && arguments[0].equals(RealRig.GROUP)) {
+                ((MessageReceiver) arguments[1])
+                        .receive(new FoundingReport(NodeId.of(peer), self, FoundingReport.Finding.NO_GROUP));
+            }
+            return result;
+        };
+        return (Transport)
+                Proxy.newProxyInstance(Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, handler);
+    }
+
     private static String write(RaftNode<String> node) throws Exception {
         return node.propose(new byte[1]).get();
     }
@@ -60,6 +112,7 @@ class SplitBrainTest {
         hosted = onHosts;
         write(rig.start(builder(1, 1)));
         rig.stopAll();
+        foundWithOtherFolderOf(1);
         RaftNode<String> second = rig.start(builder(2, 3));
         rig.start(builder(3, 3)).readBarrier().get();
         second.readBarrier().get();
@@ -75,9 +128,8 @@ class SplitBrainTest {
     @Test
     void aLeaderOnAHostStopsIfTheMembershipsOfTwoGroupsOverlap() throws Exception {
         hosted = true;
-        rig.start(builder(1, 3));
-        rig.start(builder(2, 3)).readBarrier().get();
-        rig.stopAll();
+        foundAsLastRelease(3, 1, 2);
+        foundAsLastRelease(1, 3, 4);
         rig.start(builder(3, 1).peer(4, addresses.get(3)));
         rig.start(builder(4, 1).peer(3, addresses.get(2))).readBarrier().get();
         try (LogLines log = new LogLines("io.jangada")) {
@@ -106,16 +158,14 @@ class SplitBrainTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aNodeWithAnInitialStateDoesNotFollowAGroupWithout(boolean onHosts) throws Exception {
+    void emptyNodesFoundNoGroupBesideAnInitialState(boolean onHosts) throws Exception {
         hosted = onHosts;
         PortableSnapshot.write(new Lines().snapshot().orElseThrow(), rig.path("backup"));
-        rig.start(builder(1, 3));
-        rig.start(builder(2, 3)).readBarrier().get();
-        try (LogLines log = new LogLines("io.jangada")) {
-            RaftNode<String> third = rig.start(builder(3, 3).initialState(rig.path("backup")));
-            log.await("different initial states");
-            assertThat(third.status().raft().lastIndex()).isEqualTo(1);
-        }
+        RaftNode<String> first = rig.start(builder(1, 3));
+        rig.start(builder(2, 3));
+        rig.start(builder(3, 3).initialState(rig.path("backup")));
+        first.readBarrier().get();
+        assertThat(first.status().raft().snapshotIndex()).isPositive();
     }
 
     @Test

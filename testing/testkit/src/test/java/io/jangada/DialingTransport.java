@@ -2,6 +2,8 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.core.message.FoundingReport.Finding;
+import io.jangada.core.message.FoundingReport;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
@@ -25,7 +27,7 @@ final class DialingTransport implements Transport {
     private static final long MILLI = 1_000_000;
 
     private final OperatedWorld world;
-    private final OperatedMachine machine;
+    final OperatedMachine machine;
     private final NodeId self;
     private final long incarnation;
     private final Map<NodeId, Link> links = new TreeMap<>();
@@ -167,6 +169,7 @@ final class DialingTransport implements Transport {
             requireNonNull(receiver).notSent(message);
             return;
         }
+        world.founding.sent(machine, target.machine, message);
         int connection = link.connections;
         link.lastArrivalNanos = Math.max(link.lastArrivalNanos, world.now() + world.delay());
         Runnable delivery = () -> {
@@ -196,6 +199,17 @@ final class DialingTransport implements Transport {
             }
         });
         return answer;
+    }
+
+    @Override
+    public boolean peersProveCredential() {
+        return machine.hasCredential;
+    }
+
+    /** Lets the node take a silent member for an empty one, as release 0.7.0 does after a timeout. */
+    void assumeEmpty(OperatedMachine silent) {
+        world.founding.assumeEmpty(machine, silent.address());
+        requireNonNull(receiver).receive(new FoundingReport(NodeId.of(silent.id), self, Finding.NO_GROUP));
     }
 
     @Override

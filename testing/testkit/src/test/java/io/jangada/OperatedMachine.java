@@ -60,6 +60,8 @@ final class OperatedMachine implements Site {
     /** The addresses in the settings of the latest start. */
     Set<String> named = Set.of();
 
+    boolean listed;
+    boolean hasCredential;
     boolean wasErased;
     boolean isolated;
     boolean mayFail;
@@ -79,6 +81,7 @@ final class OperatedMachine implements Site {
         this.id = number;
         this.world = world;
         this.number = number;
+        this.hasCredential = world.hasCredential;
         this.state = world.history.new Replica(release, 0);
     }
 
@@ -134,6 +137,7 @@ final class OperatedMachine implements Site {
         endpoint.cluster = new ClusterId(cluster);
         endpoint.identify(NodeId.of(id), address());
         named = new TreeSet<>(ofNode.addresses.values());
+        listed = ofNode.list != null;
         try {
             if (ofNode.list != null) {
                 ListedStart.identify(ofNode.list, ofNode, stores, endpoint, world.random.next());

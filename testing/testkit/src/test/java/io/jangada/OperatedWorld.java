@@ -32,6 +32,10 @@ final class OperatedWorld {
     final SimRandom random;
     final OperatedHistory history = new OperatedHistory(this::mixed);
     final List<OperatedMachine> machines = new ArrayList<>();
+    final FoundingChecks founding = new FoundingChecks(this);
+
+    /** True if all peers prove a configured secret. */
+    final boolean hasCredential;
 
     /** The name service: the machine to which each host number leads, for each environment. */
     private final OperatedMachine[][] records = new OperatedMachine[2][4 * MACHINES];
@@ -73,6 +77,7 @@ final class OperatedWorld {
 
     OperatedWorld(long seed) {
         random = new SimRandom(seed);
+        hasCredential = random.fork("credential").chance(0.5);
         meanDelayNanos = random.pick(List.of(200_000L, 2_000_000L, 10_000_000L));
         snapshots = random.chance(0.3) ? new SnapshotPolicy(12, 1 << 20) : SnapshotPolicy.DEFAULT;
         limits = seed % 3 == 0 ? SMALL_APPENDS : Limits.DEFAULT;
@@ -156,6 +161,7 @@ final class OperatedWorld {
             clock.after(STEP_MILLIS * 1_000_000, () -> over[0] = true);
             while (!over[0]) {
                 clock.runNext();
+                founding.observe();
                 watchEvent.run();
                 machines.forEach(OperatedMachine::checkReadiness);
             }
@@ -240,6 +246,11 @@ final class OperatedWorld {
         if (violation != null) {
             throw violation;
         }
+    }
+
+    void happens(String event) {
+        events.add(event);
+        trace("-- " + event);
     }
 
     void trace(String text) {

@@ -53,6 +53,16 @@ class OperatorMistakesTest {
         };
     }
 
+    private void startWithoutThree(BiConsumer<Jangada<?>, Integer> settings) {
+        start(settings, 1, 2);
+        List.of(1, 2).forEach(id -> requireNonNull(machine(id).transport).assumeEmpty(machine(3)));
+        pass();
+    }
+
+    private void useCredential(boolean value) {
+        world.machines.forEach(machine -> machine.hasCredential = value);
+    }
+
     private void pass() {
         world.await(8_000, () -> false);
     }
@@ -84,9 +94,14 @@ class OperatorMistakesTest {
     }
 
     @Test
-    void aListThatRemovesAllMembersTakesOverTheirData() {
+    void aListThatRemovesAllMembersTakesOverTheirDataOnlyWithACredential() {
+        useCredential(false);
         start(list(1, 2, 3), 1, 2, 3);
         start(list(4, 5).removing(list(1, 2, 3).addresses()), 4, 5);
+        assertThat(machine(4).status().waitingFor()).contains("deploy the longer list");
+        assertThat(machine(4).hasEntries()).isFalse();
+        useCredential(true);
+        pass();
         assertReady(4, 5);
         assertThat(machine(4).members().voters()).hasSize(2);
     }
@@ -125,7 +140,7 @@ class OperatorMistakesTest {
         machine(2).erase();
         machine(3).isolated = true;
         for (int elections = 0; elections < 5; elections++) {
-            start(seeded, 1, 2);
+            startWithoutThree(seeded);
         }
         if (withLaterMembership) {
             change(1, new MembershipStep.Describe(NodeId.of(1), new MemberInfo(world.address(1), 1, 0)));
@@ -163,7 +178,7 @@ class OperatorMistakesTest {
     @ValueSource(booleans = {false, true})
     void aFirstMemberCatchesUpAfterAllOthersWereReplaced(boolean compacted) {
         world.snapshots = SnapshotPolicy.DEFAULT;
-        start(ids(1, 2, 3), 1, 2);
+        startWithoutThree(ids(1, 2, 3));
         start((builder, self) -> builder.self(self, world.address(self)).join(), 4, 5);
         machine(3).settings = builder -> ids(1, 2, 3).accept(builder, 3);
         machine(3).restart();
@@ -190,6 +205,7 @@ class OperatorMistakesTest {
 
     @Test
     void aRemovedMemberReturnsWithItsFolderIfItsListGrowsAgain() {
+        useCredential(true);
         start(list(1, 2, 3, 4), 1, 2, 3, 4);
         start(list(1, 2, 3).removing(List.of(world.address(4))), 4);
         start(list(1, 2, 3), 1, 2, 3);

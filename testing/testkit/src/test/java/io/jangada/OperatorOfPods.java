@@ -69,13 +69,15 @@ final class OperatorOfPods {
             announceAddress();
         } else if (pods.size() > 2) {
             cutPower();
+            settle();
+            new EmptyPods(group).run();
         }
     }
 
     /** A data folder starts at a new address, and its program tells the group. The original may still run. */
     private void announceAddress() {
         boolean copied = random.chance(0.4);
-        happens(copied ? "copy announced" : "address announced");
+        world.happens(copied ? "copy announced" : "address announced");
         OperatedMachine old = random.pick(pods);
         OperatedMachine moved = world.newMachine(0, 10 + old.number);
         if (!copied) {
@@ -105,7 +107,7 @@ final class OperatorOfPods {
 
     /** All pods restart with an old commit index, so the next leader has to catch up too. */
     private void cutPower() {
-        happens("power failure");
+        world.happens("power failure");
         group.mustServe = false;
         world.serving();
         pods.forEach(OperatedMachine::kill);
@@ -115,7 +117,7 @@ final class OperatorOfPods {
 
     /** Two of five pods survive: a previous leader with uncommitted entries, and a pod with later commands. */
     private void chooseSurvivor() {
-        happens("choice of a survivor");
+        world.happens("choice of a survivor");
         group.mustServe = false;
         OperatedMachine previous = group.leader();
         previous.isolated = true;
@@ -140,12 +142,12 @@ final class OperatorOfPods {
 
     /** One rollout removes an address and lists another one, whose pod starts first if the old one is lost. */
     private void replaceAddress() {
-        happens("address replaced");
+        world.happens("address replaced");
         OperatedMachine old = pods.remove(random.below(3));
         Release release = old.release;
         boolean lost = random.chance(0.4);
         if (lost) {
-            happens("lost address replaced");
+            world.happens("lost address replaced");
             old.kill();
         }
         pods.add(lost ? 0 : random.below(3), world.newMachine(0, 4));
@@ -156,12 +158,23 @@ final class OperatorOfPods {
                 .removing(List.of(old.address()));
         for (OperatedMachine pod : pods) {
             pod.settings = builder -> builder.members(list.self(pod.address()));
-            deploy(pod, release, false);
-            group.awaitReady(List.of(pod));
+            deploy(pod, release, !world.hasCredential);
+            // Without a credential, the new pod and its vote in comparisons are missing until the leader lists it.
+            if (world.hasCredential || (!lost && pod.number != 4)) {
+                group.awaitReady(List.of(pod));
+            } else {
+                world.await(3_000, () -> Production.isReady(pod));
+            }
             if (!lost) {
                 world.pause();
             }
         }
+        if (!world.hasCredential && !lost) {
+            // The old pod may lead.
+            old.settings = builder -> builder.members(list.self(old.address()));
+            old.restart();
+        }
+        group.awaitReady(pods);
         world.require(
                 world.await(20_000, () -> pods.stream()
                         .allMatch(pod -> pod.members().members().size() == 3)),
@@ -179,16 +192,11 @@ final class OperatorOfPods {
         pods.forEach(pod -> pod.mayFail = false);
     }
 
-    private void happens(String event) {
-        world.events.add(event);
-        world.trace("-- " + event);
-    }
-
     private void bootstrap(Release release) {
         pods.forEach(pod -> pod.release = release);
         pods.forEach(pod -> group.configure(pod, pods, false));
         if (group.listed && random.chance(0.2)) {
-            happens("growth from one");
+            world.happens("growth from one");
             OperatedMachine first = pods.get(0);
             group.configure(first, List.of(first), false);
             group.start(first);
@@ -197,8 +205,12 @@ final class OperatorOfPods {
             world.pause();
             pods.get(1).erase();
             group.without(first).forEach(group::start);
+            if (!world.hasCredential) {
+                group.configure(first, pods, false);
+                group.start(first);
+            }
             settle();
-            if (random.chance(0.5)) {
+            if (random.chance(0.5) && world.hasCredential) {
                 returnWithOldList(first);
             }
             group.configure(first, pods, false);
@@ -211,7 +223,7 @@ final class OperatorOfPods {
 
     /** The others have cached the previous IP address, so the first pod bootstraps a second group. */
     private void returnWithOldList(OperatedMachine first) {
-        happens("second group");
+        world.happens("second group");
         first.erase();
         OperatedMachine again = new OperatedMachine(world, 0, first.number);
         again.settings = first.settings;
@@ -241,7 +253,7 @@ final class OperatorOfPods {
         boolean volumes = !group.listed || random.chance(0.4);
         boolean surges = !volumes && random.chance(0.4);
         Release release = random.pick(List.of(Release.GOOD, Release.NEW_DIGEST_FORMAT, Release.WITHOUT_DIGEST));
-        happens(surges ? "surge" : "rollout");
+        world.happens(surges ? "surge" : "rollout");
         for (int i = pods.size() - 1; i >= 0; i--) {
             // The corrected majority outvotes the rest.
             pods.forEach(each -> each.mayFail |= each.release == Release.UNORDERED_DIGEST && release == Release.GOOD);
@@ -262,7 +274,7 @@ final class OperatorOfPods {
         OperatedMachine pod = random.pick(pods);
         Release previous = pod.release;
         boolean wrong = previous == Release.GOOD && group.listed && random.chance(0.7);
-        happens(wrong ? "wrong release" : "rollback");
+        world.happens(wrong ? "wrong release" : "rollback");
         pod.mayFail = true;
         deploy(pod, wrong ? Release.WRONG : Release.TOO_OLD, !group.listed || random.chance(0.5));
         world.await(20_000, () -> !pod.runs());
@@ -271,7 +283,7 @@ final class OperatorOfPods {
     }
 
     private void useStaleRecords() {
-        happens("stale record");
+        world.happens("stale record");
         long cluster = random.between(1, 2);
         List<OperatedMachine> staging = IntStream.rangeClosed(1, random.pick(List.of(1, 3, 3)))
                 .mapToObj(number -> world.newMachine(1, number))
@@ -317,7 +329,7 @@ final class OperatorOfPods {
 
     /** The name of a pod that has not started leads the empty pods of staging to production. */
     private void startWithStaleRecord(List<OperatedMachine> staging) {
-        happens("stale record at a first start");
+        world.happens("stale record at a first start");
         OperatedMachine leader = group.leader();
         Membership before = leader.members();
         OperatedMachine late = leader.number <= staging.size() && random.chance(0.7)
@@ -335,7 +347,7 @@ final class OperatorOfPods {
     private void startCopies() {
         boolean moved = random.chance(0.5);
         boolean recovered = random.chance(0.25);
-        happens(recovered ? "recovered copy" : moved ? "copies with membersMoved" : "copies");
+        world.happens(recovered ? "recovered copy" : moved ? "copies with membersMoved" : "copies");
         List<OperatedMachine> copies = new ArrayList<>();
         for (OperatedMachine pod : pods) {
             OperatedMachine copy = world.newMachine(0, 10 + pod.number);
@@ -385,13 +397,13 @@ final class OperatorOfPods {
     }
 
     private void recover() {
-        happens("recovery");
+        world.happens("recovery");
         group.mustServe = false;
         world.mayFork = true;
         OperatedMachine survivor = random.chance(0.5) ? group.leader() : random.pick(pods);
         List<OperatedMachine> lost = new ArrayList<>(group.without(survivor));
         if (!group.listed && survivor == group.leader() && lost.size() > 2) {
-            happens("recovery with two members");
+            world.happens("recovery with two members");
             lost.remove(0);
         }
         List<OperatedMachine> kept =
@@ -471,7 +483,7 @@ final class OperatorOfPods {
             keepOnly(survivor, kept.stream().map(pod -> NodeId.of(pod.id)).toList());
             group.start(survivor);
         } else if (random.chance(0.5)) {
-            happens("recovery without a restart");
+            world.happens("recovery without a restart");
             survivor.disk.replace(advice(survivor, FILE).group(), new byte[0]);
         } else {
             MemberList list = MemberList.of(
@@ -506,7 +518,7 @@ final class OperatorOfPods {
             copyWrongState(group.leader());
             return;
         }
-        happens("outvoted replica restarts");
+        world.happens("outvoted replica restarts");
         OperatedMachine pod = random.pick(pods);
         storeWrongState(pod);
         requireNonNull(pod.node).compareStates(Duration.ofMinutes(1));
@@ -532,7 +544,7 @@ final class OperatorOfPods {
 
     /** A member gets the snapshot of a wrong leader while the only right replica is down. */
     private void copyWrongState(OperatedMachine leader) {
-        happens("wrong state copied");
+        world.happens("wrong state copied");
         group.mustServe = false;
         OperatedMachine right = group.without(leader).get(0);
         OperatedMachine lagging = group.without(leader).get(1);

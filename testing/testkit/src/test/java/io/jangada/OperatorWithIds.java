@@ -56,12 +56,13 @@ final class OperatorWithIds {
         }
     }
 
-    /** A group has no identity until all of its first members have connected. */
+    /** A group that a majority of release 0.7.0 has founded has no identity until all first members have connected. */
     private void runWithoutIdentity() {
         List<OperatedMachine> first = world.machines.subList(0, 3);
         world.limits = random.chance(0.7) ? OperatedWorld.SMALL_APPENDS : world.limits;
         first.forEach(machine -> configure(machine, first));
         first.subList(0, 2).forEach(OperatedMachine::restart);
+        foundWithout(first.get(2));
         for (int left = 1 + random.below(6); left > 0; left--) {
             requireService(first.subList(0, 2));
         }
@@ -71,6 +72,10 @@ final class OperatorWithIds {
             bootstrapWithout(first.get(0));
         }
         world.machines.forEach(world::checkFailure);
+    }
+
+    private void foundWithout(OperatedMachine silent) {
+        world.running().forEach(machine -> requireNonNull(machine.transport).assumeEmpty(silent));
     }
 
     /** A member with few or no entries must follow its group after the replacement of all other members. */
@@ -112,6 +117,7 @@ final class OperatorWithIds {
         survivor.kill();
         erase(world.machines.get(1));
         world.machines.get(2).restart();
+        foundWithout(survivor);
         requireService(world.machines.subList(1, 3));
         for (int i = random.below(3); i > 0; i--) {
             replace(world.machines.get(i), world.machines.get(i + 2));
@@ -284,14 +290,15 @@ final class OperatorWithIds {
         }
     }
 
-    /** A node with an erased disk or another list can bootstrap a second group if it reaches no member of the first. */
+    /** A second group can start if all of its first members are empty, and no member of the first one prevents it. */
     private void watchLimits() {
         for (OperatedMachine machine : world.machines) {
             if (!world.mayFork
                     && (machine.wasErased || edited.contains(machine))
                     && machine.runs()
                     && !machine.hasEntries()
-                    && !machine.members().isNone()) {
+                    && !machine.members().isNone()
+                    && world.founding.missing(machine).isEmpty()) {
                 world.mayFork = world.running().stream().noneMatch(other -> prevents(other, machine));
             }
         }

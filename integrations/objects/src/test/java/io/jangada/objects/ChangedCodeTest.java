@@ -61,13 +61,18 @@ final class ChangedCodeTest {
     }
 
     private Replicated<Till> start(Class<?> command, int member) throws IOException {
-        return start(command, addresses.subList(0, member + 1), folder.resolve("m" + member));
+        return start(command, member, member + 1);
     }
 
-    private static Replicated<Till> start(Class<?> command, List<String> members, Path directory) throws IOException {
+    private Replicated<Till> start(Class<?> command, int member, int size) throws IOException {
+        MemberList members = MemberList.of(addresses.subList(0, size)).self(addresses.get(member));
+        return start(command, members, folder.resolve("m" + member));
+    }
+
+    private static Replicated<Till> start(Class<?> command, MemberList members, Path directory) throws IOException {
         return Replicated.builder(Till::new)
                 .commands(command)
-                .members(MemberList.of(members).self(members.get(members.size() - 1)))
+                .members(members)
                 .directory(directory)
                 .node(node -> node.requestTimeout(Duration.ofMinutes(1)))
                 .start();
@@ -86,7 +91,7 @@ final class ChangedCodeTest {
 
     /** Runs the first release in this folder and at this address, and exits without closing it. */
     public static void main(String[] args) throws Exception {
-        start(Book.class, List.of(args[1]), Path.of(args[0]))
+        start(Book.class, MemberList.of(List.of(args[1])).self(args[1]), Path.of(args[0]))
                 .execute(new Book(5))
                 .get();
         System.exit(0);
@@ -120,7 +125,7 @@ final class ChangedCodeTest {
         try (Replicated<Till> till = start(Book.class, 0)) {
             till.execute(new Book(5)).get();
         }
-        try (Replicated<Till> first = start(Corrected.class, 0);
+        try (Replicated<Till> first = start(Corrected.class, 0, 2);
                 Replicated<Till> added = start(Corrected.class, 1)) {
             assertThat(added.execute(new Corrected(1)).get()).isEqualTo(7);
             assertThat(first.read(state -> state.cents).get()).isEqualTo(7);

@@ -112,11 +112,14 @@ class ListedStarterTest {
     @Test
     void anInstanceIsAClientThenAMemberAndThenRemoved() throws Exception {
         try (var member = coordinated(first, first).run()) {
-            RaftNode<?> node = member.getBean(Coordination.class).node().orElseThrow();
+            awaitUp(member);
             try (var client = coordinated(second, first).run()) {
                 awaitUp(client);
                 assertThat(client.getBean(Coordination.class).node()).isEmpty();
             }
+        }
+        try (var member = coordinated(first, both).run()) {
+            RaftNode<?> node = member.getBean(Coordination.class).node().orElseThrow();
             try (var added = coordinated(second, both).run()) {
                 awaitUp(added);
                 assertThat(node.status().raft().currentMembership().voters()).hasSize(2);

@@ -230,9 +230,9 @@ class MemberRulesTest {
     }
 
     @Test
-    void onlyAnEntryWithOtherMembersShowsAStrangerThatTheGroupExists() {
+    void eachEntryShowsThatTheGroupExistsButOnlyACommittedOneRejects() {
         MembershipAt changed = new MembershipAt(2, WITH_ME);
-        assertThat(findingOf(with(WITH_ME, 0))).isEqualTo(Finding.NO_GROUP);
+        assertThat(findingOf(with(WITH_ME, 0))).isEqualTo(Finding.GROUP_EXISTS);
         assertThat(findingOf(with(WITH_ME, 0, changed))).isEqualTo(Finding.GROUP_EXISTS);
         assertThat(findingOf(with(WITH_ME, 2, changed))).isEqualTo(Finding.REJECTED);
     }

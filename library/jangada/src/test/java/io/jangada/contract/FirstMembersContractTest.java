@@ -79,12 +79,13 @@ final class FirstMembersContractTest {
     }
 
     @Test
-    void aMajorityOfMembersWithIdsHoldsTheFirstElection() throws Exception {
+    void theFirstElectionOfMembersWithIdsNeedsAllOfThem() throws Exception {
         RaftNode<String> first = nodes.startMember(1, new WordList(), builder -> builder.timing(QUICK));
         nodes.startMember(2, new WordList(), builder -> builder.timing(QUICK));
+        Outcomes.await(first, status -> String.valueOf(status.waitingFor()).contains("(node 3 at "));
+        assertThat(first.status().raft().term()).isZero();
+        nodes.startMember(3, new WordList(), builder -> builder.timing(QUICK));
         assertThat(propose(first, "a")).isEqualTo("a");
-        assertThat(nodes.read(nodes.startMember(3, new WordList(), builder -> builder.timing(QUICK))))
-                .isEqualTo("a");
     }
 
     @Test

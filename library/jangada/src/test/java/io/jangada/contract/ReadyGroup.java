@@ -37,6 +37,7 @@ final class ReadyGroup extends RealRig {
     private final Map<Integer, RaftNode<String>> nodes = new TreeMap<>();
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private final LoggerContext context;
+    private boolean founded;
 
     /** A filter sees all lines, although concurrent tests change the levels of the loggers. */
     private final TurboFilter recorder = new TurboFilter() {
@@ -71,6 +72,9 @@ final class ReadyGroup extends RealRig {
     }
 
     RaftNode<String> restart(int member, StateMachine<String> machine, String skipEntries) throws IOException {
+        if (!founded) {
+            found();
+        }
         stop(member);
         Jangada<String> builder = node(base + member, machine).timing(TIMING).skipEntries(skipEntries);
         for (int peer = 1; peer <= 3; peer++) {
@@ -80,6 +84,18 @@ final class ReadyGroup extends RealRig {
         }
         nodes.put(member, start(member > 3 ? builder.join() : builder));
         return node(member);
+    }
+
+    /** Runs all members once, so that a test can continue with a majority. */
+    private void found() throws IOException {
+        founded = true;
+        for (int member = 1; member <= 3; member++) {
+            restart(member, (index, term, command) -> "", "");
+        }
+        until(() -> nodes.values().stream().allMatch(node -> node.status().ready()));
+        stopAll();
+        nodes.clear();
+        clearLines();
     }
 
     void stop(int member) {

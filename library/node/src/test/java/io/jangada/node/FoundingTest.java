@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes with empty logs found a group only if no reachable peer knows that it exists. */
+/** Nodes with empty logs found a group only if all first members answer and are empty. */
 class FoundingTest {
     private static final NodeId ONE = NodeId.of(1);
     private static final NodeId TWO = NodeId.of(2);
@@ -176,22 +176,32 @@ class FoundingTest {
         assertThat(node.status().raft().leads()).isTrue();
     }
 
-    @Test
-    void theIdentityOfAPeerOutweighsItsAnswer() {
-        group.lost = message -> message.from().equals(ONE) && !(message instanceof ReadIndexResponse);
-        List.of(TWO, THREE).forEach(id -> group.receiver(id).peerKnowsGroup(ONE, true));
-        group.pass(10_000);
-        assertThat(group.nodes.values()).noneMatch(node -> node.status().raft().leads());
+    /** Elects a leader while node 3 answers, but gets no entry and cannot stand. */
+    private LocalNode<String> electWithoutThree() {
+        group.lost = message -> message.to().equals(THREE) && !(message instanceof ReadIndexRequest);
+        LocalNode<String> leader = group.elect();
+        group.cutOff.add(THREE);
+        group.lost = message -> false;
+        return leader;
+    }
 
-        List.of(TWO, THREE).forEach(id -> group.receiver(id).peerKnowsGroup(ONE, false));
-        group.elect();
+    @Test
+    void anErasedMajorityWaitsForTheSurvivorAndNamesIt() {
+        foundWithLeaderOne();
+        group.cutOff.add(ONE);
+        erase(TWO);
+        erase(THREE);
+        group.pass(60_000);
+        for (long id = 2; id <= 3; id++) {
+            assertThat(group.node(id).status().raft().term()).isZero();
+            assertThat(group.node(id).status().waitingFor()).contains("(node 1: it has not answered)");
+        }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void onlyARefusedIncarnationBlocksTheVoteForACandidateWithEntries(boolean disowned) {
-        group.cutOff.add(THREE);
-        NodeId first = group.elect().status().raft().self();
+        NodeId first = electWithoutThree().status().raft().self();
         group.pass(1_000);
         group.cutOff.clear();
         group.cutOff.add(first);
@@ -226,9 +236,8 @@ class FoundingTest {
     }
 
     @Test
-    void aMajorityFoundsTheGroupAndALateMemberVotes() {
-        group.cutOff.add(THREE);
-        LocalNode<String> first = group.elect();
+    void aFirstMemberWithoutEntriesVotes() {
+        LocalNode<String> first = electWithoutThree();
         CompletableFuture<String> command = first.propose(Group.bytes("a"));
         group.pass(2_000);
         assertThat(command).isCompleted();
@@ -272,9 +281,8 @@ class FoundingTest {
         assertThat(questions).hasValue(0);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void emptyMembersPreferASurvivorWithoutACommitIndexButDoNotNeedIt(boolean returns) {
+    @Test
+    void emptyMembersWaitForASurvivorWithoutACommitIndex() {
         // Without reports of connections, the leader learns no incarnations.
         LocalNode<String> leader = group.elect();
         NodeId survivor = leader.status().raft().self();
@@ -290,11 +298,12 @@ class FoundingTest {
         group.lost = message -> message.from().equals(survivor) && message instanceof PreVoteRequest;
         group.connectAll();
         group.settle();
-        group.pass(4_000);
-        group.lost = message -> !returns && message.from().equals(survivor);
+        group.pass(30_000);
+        assertThat(group.node(erased.get(0).value()).status().waitingFor()).contains("it has data");
+        group.lost = message -> false;
         group.pass(10_000);
         assertThat(group.node(erased.get(0).value()).status().raft().commitIndex())
                 .isPositive();
-        assertThat(group.machine(erased.get(0)).applied).hasSize(returns ? 1 : 0);
+        assertThat(group.machine(erased.get(0)).applied).containsExactly("a");
     }
 }

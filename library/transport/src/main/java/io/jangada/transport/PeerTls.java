@@ -179,6 +179,10 @@ public final class PeerTls {
         return source.client() != null;
     }
 
+    boolean verifiesPeers() {
+        return source.files() != null || source.context() != null;
+    }
+
     boolean acceptsPlainText() {
         return plainText;
     }

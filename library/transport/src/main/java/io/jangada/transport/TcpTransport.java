@@ -139,6 +139,12 @@ public final class TcpTransport implements Transport {
         return startNanos + 2 * context.config().timing().backoffMaxNanos();
     }
 
+    @Override
+    public boolean peersProveCredential() {
+        TlsEndpoint tls = context.tls();
+        return tls != null && tls.demandsCredential();
+    }
+
     /** Returns a network thread for tasks that never block. It ends when this transport is closed. */
     public ScheduledExecutorService executor() {
         return context.threads().next();

@@ -51,6 +51,10 @@ final class TlsEndpoint implements AutoCloseable {
         return settings.acceptsPlainText();
     }
 
+    boolean demandsCredential() {
+        return settings.verifiesPeers() && !acceptsPlainText();
+    }
+
     byte[] run(BlockingExchange exchange, byte[] request) throws IOException {
         return exchange.run(request, settings, credentials);
     }

@@ -84,9 +84,11 @@ class JoiningTest {
     void anEmptyServerGetsNeitherTheIdentityOfAVoterNorThatOfALearnerThatHasRun() throws Exception {
         try (TestServers servers = new TestServers(folder, 3, Map.of())) {
             assertRejected(servers, existing("first"), "no member has answered");
-            servers.start(0, 1);
-            long founder = await(servers, 2, member -> true).getID();
-            assertRejected(servers, existing("first"), "is already a voter");
+            servers.start(0, 1, 2);
+            long founder =
+                    await(servers, 2, member -> member.getClientURLsCount() > 0).getID();
+            servers.stop(2);
+            assertRejected(servers, existing("first"), "has already run with another data folder");
 
             servers.endpoint(0)
                     .cluster()

@@ -56,6 +56,14 @@ public interface Transport extends AutoCloseable {
                 new UnsupportedOperationException("the custom transport does not implement Transport.ask"));
     }
 
+    /**
+     * Returns whether each peer, also in {@link #ask}, must prove a secret or certificate that the user has configured.
+     * If so, an instance with a longer list of members can join before the leader has that list. The default is false.
+     */
+    default boolean peersProveCredential() {
+        return false;
+    }
+
     /** Calls {@link MetricsListener#trafficMeasured} if this transport counts its traffic. Must not block. */
     default void reportTraffic(MetricsListener listener) {}
 

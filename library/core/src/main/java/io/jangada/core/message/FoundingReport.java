@@ -7,7 +7,7 @@ public record FoundingReport(NodeId from, NodeId to, Finding finding) implements
 
     /** The state of the group, as the log of the sender shows it. */
     public enum Finding {
-        /** The sender has no proof that the group exists, or its version does not know the query. */
+        /** The sender is empty, or is a learner that knows no committed entry. */
         NO_GROUP,
         GROUP_EXISTS,
         /** The group exists, and the receiver is not a member or has another incarnation than the member. */

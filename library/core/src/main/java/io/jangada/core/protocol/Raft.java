@@ -1,5 +1,6 @@
 package io.jangada.core.protocol;
 
+import java.util.Map;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.event.Effects;
@@ -234,6 +235,11 @@ public final class Raft {
      */
     public NodeId rejectedBy() {
         return roles.rejectedBy();
+    }
+
+    /** Returns the first members that keep this node with its empty log from founding a group, each with the reason. */
+    public Map<NodeId, String> foundingObstacles() {
+        return roles.foundingObstacles();
     }
 
     /**

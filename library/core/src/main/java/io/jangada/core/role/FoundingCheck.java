@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import io.jangada.core.membership.FoundingRule;
 import io.jangada.core.event.Event;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.FoundingReport;
@@ -15,34 +16,25 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
- * Keeps nodes with empty logs from founding a group that already exists.
- *
- * <p>An erased data folder looks like a new one, so a majority of erased members could elect a leader of a second,
- * empty group. A node with an empty log and an initial membership therefore asks the other initial members what they
- * know:
+ * Applies the {@link FoundingRule} to a node with an empty log and an initial membership. The node asks the other first
+ * members what they know:
  *
  * <ul>
- *   <li>While an answer is missing, it neither votes nor stands. This wait is limited, because a majority must be
- *       enough to found a group.
- *   <li>If a peer knows the group, the node does not stand, and votes only for candidates with entries. It may be a
- *       first member that starts late, whose vote the group needs.
+ *   <li>Until all have answered that they are empty, it does not stand, and votes only for candidates with entries. The
+ *       group may need the vote of a first member that has received no entry yet.
  *   <li>If the group of a peer rejects this node, the node neither votes nor stands. This also holds for a peer that is
- *       not an initial member: the group may have grown from this node alone.
+ *       not a first member: the group may have grown from this node alone.
  * </ul>
  *
  * A node that has only an initial state also waits and can be rejected, because an erased member loads that state
- * again. The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation.
- * It is also off if damage has emptied the log: such a node votes as if it still had its entries (decision 0014), and a
- * peer that lags behind its addition would reject it.
+ * again. The check ends with the first entry, and is off without an incarnation. It is also off if damage has emptied
+ * the log: such a node votes as if it still had its entries (decision 0014), and a peer that lags behind its addition
+ * would reject it.
  */
 final class FoundingCheck {
     private static final long INTERVAL_NANOS = 1_000_000_000;
-
-    /** An answer needs a connection from the peer, and a transport can pause for a second before it connects. */
-    private static final long MIN_WAIT_NANOS = 2_000_000_000;
 
     private enum Answer {
         NO_GROUP,
@@ -55,14 +47,12 @@ final class FoundingCheck {
     private final Context context;
     private final long startNanos;
     private final SortedMap<NodeId, Answer> answers = new TreeMap<>();
-    /** The time of the first connection to each peer. The wait for its answer starts again then. */
-    private final Map<NodeId, Long> connectedAtNanos = new TreeMap<>();
 
     /**
-     * The reachable members that have an identity for the group, which shows before their answer that it exists. The
-     * identity may be uncommitted, so it must not block the others after its node has failed.
+     * True once the rule has held in this run. No earlier folder of this node can then have a vote or an entry that
+     * still counts, so plain Raft is safe, and a leader that fails before its first commit blocks no election.
      */
-    private final Set<NodeId> identified = new TreeSet<>();
+    private boolean allWereEmpty;
 
     /** The time of the next query to each peer. A peer without one is asked as soon as it is not absent. */
     private final Map<NodeId, Long> queryAtNanos = new TreeMap<>();
@@ -73,7 +63,6 @@ final class FoundingCheck {
     FoundingCheck(Context context) {
         this.context = context;
         this.startNanos = context.now();
-
         this.delayedUntilNanos = startNanos;
     }
 
@@ -101,6 +90,32 @@ final class FoundingCheck {
         return NodeId.NONE;
     }
 
+    /** Returns the first members that keep this node from founding its group, each with the reason. */
+    Map<NodeId, String> obstacles() {
+        return isCleared() ? Map.of() : FoundingRule.obstacles(context.others(), this::latestAnswerOf);
+    }
+
+    /** A list of members stores the incarnations in the initial membership after it has applied the rule. */
+    private boolean isCleared() {
+        return allWereEmpty
+                || !applies()
+                || context.others().isEmpty()
+                || context.membership().infoOf(context.self()).incarnation()
+                        == context.config.options().incarnation();
+    }
+
+    private FoundingRule.Answer latestAnswerOf(NodeId peer) {
+        Answer answer = answers.get(peer);
+        if (answer == null) {
+            return FoundingRule.Answer.NONE;
+        }
+        // A peer also reports a mere initial state as a group. Its notice shows whether it has entries too.
+        boolean startsAlike = answer == Answer.GROUP_EXISTS
+                && context.log.lastIndex() > 0
+                && !(context.membership().isVoter(peer) && context.histories.hasEntries(peer));
+        return answer == Answer.NO_GROUP || startsAlike ? FoundingRule.Answer.EMPTY : FoundingRule.Answer.DATA;
+    }
+
     /** Returns whether this node may start or continue an election. */
     boolean mayStand() {
         // If damage has emptied the log, only other empty nodes could elect this node.
@@ -122,41 +137,9 @@ final class FoundingCheck {
         if (!applies()) {
             return true;
         }
-        boolean exists = !identified.isEmpty()
-                || awaitsSurvivor()
-                || answers.containsValue(Answer.GROUP_EXISTS)
-                || answers.containsValue(Answer.OTHER_GROUP);
-        boolean foundsAgain = lastLogIndex == 0 && exists;
-        return !foundsAgain && !answers.containsValue(Answer.REJECTED) && !waits();
-    }
-
-    /**
-     * A restarted peer may not know that its entries are committed, so it gets time to win the election. That time is
-     * limited, because the peer can fail or be unable to lead.
-     */
-    private boolean awaitsSurvivor() {
-        for (NodeId peer : context.others()) {
-            long waitedNanos = context.now() - connectedAtNanos.getOrDefault(peer, startNanos);
-            if (context.term() == 0 && context.histories.hasEntries(peer) && waitedNanos / 5 < waitNanos()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private long waitNanos() {
-        return Math.max(MIN_WAIT_NANOS, 2 * context.config.timing().electionTimeoutMaxNanos());
-    }
-
-    private boolean waits() {
-        long waitNanos = waitNanos();
-        for (NodeId peer : context.others()) {
-            long waitedNanos = context.now() - connectedAtNanos.getOrDefault(peer, startNanos);
-            if (!answers.containsKey(peer) && waitedNanos < waitNanos) {
-                return true;
-            }
-        }
-        return false;
+        boolean founds = lastLogIndex <= context.log.lastIndex();
+        boolean mayFound = isCleared() && !answers.containsValue(Answer.OTHER_GROUP);
+        return (mayFound || !founds) && !answers.containsValue(Answer.REJECTED);
     }
 
     /** Handles a query or a report, or drops a request for a vote. Returns false for all other messages. */
@@ -187,27 +170,15 @@ final class FoundingCheck {
         } else if (event instanceof Event.PeerRefused refused) {
             if (refused.disowned()) {
                 answers.put(refused.peer(), Answer.REJECTED);
-            } else {
-                // A restored group can start while a member of the lost one still runs.
-                record(refused.peer(), context.log.lastIndex() == 0 ? Answer.OTHER_GROUP : Answer.NO_GROUP);
+            } else if (context.log.lastIndex() == 0) {
+                // A restored group only waits, because a member of the lost one may still have the address.
+                record(refused.peer(), Answer.OTHER_GROUP);
             }
-        } else if (event instanceof Event.PeerKnowsGroup report) {
-            recordIdentity(report.peer(), report.knows());
-        } else if (event instanceof Event.PeerConnected connected && isAsked(connected.peer())) {
-            connectedAtNanos.putIfAbsent(connected.peer(), context.now());
-            ask(connected.peer());
-        }
-    }
-
-    private void recordIdentity(NodeId peer, boolean knows) {
-        if (!isAsked(peer)) {
+        } else if (event instanceof Event.PeerKnowsGroup report && !isAsked(report.peer())) {
             // The peer has accepted a connection since its refusal.
-            answers.remove(peer);
-        } else if (knows && context.membership().identity() == 0) {
-            // An identity in the initial membership proves nothing: peers with empty logs have it too.
-            identified.add(peer);
-        } else {
-            identified.remove(peer);
+            answers.remove(report.peer());
+        } else if (event instanceof Event.PeerConnected connected && isAsked(connected.peer())) {
+            ask(connected.peer());
         }
     }
 
@@ -218,6 +189,7 @@ final class FoundingCheck {
     private void record(NodeId peer, Answer answer) {
         if (isAsked(peer)) {
             answers.put(peer, answer);
+            allWereEmpty = obstacles().isEmpty();
         }
     }
 
@@ -244,13 +216,13 @@ final class FoundingCheck {
                 }
             }
         } else if (!queryAtNanos.isEmpty() && context.log.commitIndex() > context.log.snapshotIndex()) {
-            List.of(answers, connectedAtNanos, queryAtNanos).forEach(Map::clear);
+            List.of(answers, queryAtNanos).forEach(Map::clear);
         }
     }
 
     private void ask(NodeId peer) {
         context.out().send(new FoundingQuery(context.self(), peer));
-        boolean soon = waits() && !answers.containsKey(peer);
+        boolean soon = !isCleared() && !answers.containsKey(peer);
         queryAtNanos.put(
                 peer, context.now() + (soon ? context.config.timing().electionTimeoutMinNanos() / 4 : INTERVAL_NANOS));
     }
@@ -275,8 +247,8 @@ final class FoundingCheck {
     }
 
     /**
-     * Uncommitted entries alone are no group: if this node fails, a majority with empty logs must still elect a leader.
-     * But only an existing group can have changed its members.
+     * After a restart, committed entries can look uncommitted, so each entry counts. The exception is a learner:
+     * it cannot lead, so an entry that only it has received would block all elections.
      */
     private Finding judge(NodeId node) {
         MembershipAt latest = context.memberships.latest();
@@ -287,6 +259,9 @@ final class FoundingCheck {
                 || (lacksNode && commitIndex > 0 && latest.index() <= commitIndex)) {
             return Finding.REJECTED;
         }
-        return commitIndex > 0 || (lacksNode && latest.index() > 0) ? Finding.GROUP_EXISTS : Finding.NO_GROUP;
+        boolean mayLead = members.isVoter(context.self());
+        boolean hasEntries = context.log.lastIndex() > 0 || context.damage.lacksAcknowledged();
+        boolean exists = commitIndex > 0 || (lacksNode && latest.index() > 0) || (mayLead && hasEntries);
+        return exists ? Finding.GROUP_EXISTS : Finding.NO_GROUP;
     }
 }

@@ -48,6 +48,7 @@ final class PeerHistories {
         Lineage claimed;
 
         boolean proven;
+        boolean hasEntries;
 
         /** True if this node has reached the peer, so that the transport has reported its incarnation if it can. */
         boolean reached;
@@ -93,10 +94,10 @@ final class PeerHistories {
         return context.config.options().incarnation() != 0 && of(node).checked;
     }
 
-    /** Returns whether a peer has reported entries. Only for a node with an empty log, which keeps each notice. */
+    /** Returns whether the latest notice of a peer shows more than an initial state. */
     boolean hasEntries(NodeId node) {
         Evidence peer = peers.get(node);
-        return peer != null && peer.claimed != null && !peer.claimed.isEmpty();
+        return peer != null && peer.hasEntries;
     }
 
     void observe(Event event) {
@@ -157,6 +158,7 @@ final class PeerHistories {
             Evidence peer = of(notice.from());
             peer.claimed = new Lineage(notice.stage(), notice.latest());
             peer.checked = true;
+            peer.hasEntries = notice.latest().index() > 0;
             peer.warned &= !isProven(peer);
             if (notice.asks()) {
                 send(notice.from(), false);

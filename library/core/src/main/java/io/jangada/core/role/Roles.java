@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import java.util.Map;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.event.Effects;
 import io.jangada.core.event.Event;
@@ -176,6 +177,11 @@ public final class Roles {
     /** See {@link FoundingCheck}. */
     public NodeId rejectedBy() {
         return founding.rejectedBy();
+    }
+
+    /** See {@link FoundingCheck}. */
+    public Map<NodeId, String> foundingObstacles() {
+        return founding.obstacles();
     }
 
     /** See {@link RemovalCheck}. */

@@ -2,6 +2,7 @@ package io.jangada.node.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.core.membership.FoundingRule;
 import io.jangada.api.internal.Addresses;
 import io.jangada.core.membership.Succession;
 import io.jangada.core.model.MemberInfo;
@@ -28,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  * the pods of the server share these rules:
  *
  * <ul>
- *   <li>The first address bootstraps a group, and only if every address reports the same settings and no data. An
- *       unreachable address may have the data.
+ *   <li>The first address bootstraps a group, if the {@link FoundingRule} holds and all have the same settings.
  *   <li>All other changes go through the leader, and so need a quorum.
  *   <li>An empty data folder is a new member. It replaces the previous member at its address, whose votes are lost.
  *   <li>A longer list adds members, and a shorter one removes none. So old and new lists never undo each other.
+ *   <li>Only the list of the leader admits a new address, unless all peers prove a credential.
  * </ul>
  */
 public final class BootstrapRules {
@@ -64,6 +65,7 @@ public final class BootstrapRules {
     private final SortedMap<String, InstanceReport> answers = new TreeMap<>(Addresses.ORDER);
     private final SortedMap<String, String> problems = new TreeMap<>(Addresses.ORDER);
     private boolean hasLeft;
+    private boolean hasCredential;
     private String recoveryFile = "";
 
     public BootstrapRules(InstanceReport own) {
@@ -95,6 +97,11 @@ public final class BootstrapRules {
      */
     public void hasLeft() {
         hasLeft = true;
+    }
+
+    /** Records whether all peers prove a configured credential. The list of this instance can then admit it. */
+    public void hasCredential(boolean value) {
+        hasCredential = value;
     }
 
     /** Sets the words for the file that makes this instance continue alone. */
@@ -174,18 +181,22 @@ public final class BootstrapRules {
     }
 
     private Decision bootstrap() {
+        FoundingRule.obstacles(settings.named(), this::answerOf).forEach(problems::putIfAbsent);
         for (String address : settings.named()) {
             InstanceReport other = answers.get(address);
             if (other == null) {
-                problems.putIfAbsent(address, "it has not answered");
-            } else if (!other.settings().listed()) {
+                continue;
+            }
+            if (!other.settings().listed()) {
                 problems.put(address, "it uses self and peer, not a list of members");
             } else if (!other.settings().named().equals(settings.named())) {
                 problems.put(address, "it has the list " + other.settings().named());
             } else if (other.settings().initialState() != settings.initialState()) {
                 problems.put(address, "it has another initial state; give all instances the same one, or none");
             } else if (other.hasRecoveryCode()) {
-                problems.put(address, "it has a recovery code, but no data; omit the code to start an empty group");
+                problems.put(
+                        address,
+                        "it has a recovery code or files damaged-*, but no data; remove them to start an empty group");
             }
         }
         if (!problems.isEmpty()) {
@@ -197,6 +208,14 @@ public final class BootstrapRules {
                 .map(address -> requireNonNull(answers.get(address)).address())
                 .toList());
         return new Decision(own.isAt(first) ? Action.BOOTSTRAP : Action.WAIT, first + " to bootstrap the group", own);
+    }
+
+    private FoundingRule.Answer answerOf(String address) {
+        InstanceReport other = answers.get(address);
+        if (other == null) {
+            return FoundingRule.Answer.NONE;
+        }
+        return other.lineage().isEmpty() ? FoundingRule.Answer.EMPTY : FoundingRule.Answer.DATA;
     }
 
     private Decision withoutLeader(InstanceReport best, String recovery) {
@@ -286,16 +305,17 @@ public final class BootstrapRules {
         SortedSet<String> voters = leader.addresses(leader.members()::isVoter);
         voters.removeAll(settings.removed());
         // A stranger with one wrong address does not list the other voters. A removed member has its old list.
-        boolean extendsList =
-                (own.lineage().isEmpty() || hasLeft) && settings.named().containsAll(voters);
+        boolean extendsList = hasCredential
+                && (own.lineage().isEmpty() || hasLeft)
+                && settings.named().containsAll(voters);
         if (!previous.isEmpty()) {
             return null;
-        } else if (!extendsList && !leader.settings().named().contains(own.address())) {
+        } else if (!extendsList && !admits(leader, own)) {
             return "the leader " + leader.address() + " to list this address. Its list is "
                     + leader.settings().named()
-                    + (own.lineage().isEmpty()
-                            ? ""
-                            : ". To join at once, erase the data folder of this removed member");
+                    + (hasCredential && !own.lineage().isEmpty()
+                            ? ". To join at once, erase the data folder of this removed member"
+                            : ". If this instance belongs to that group, deploy the longer list to its members");
         }
         // The settings of an unreachable voter may have removed this address.
         voters.removeAll(answers.keySet());
@@ -303,6 +323,12 @@ public final class BootstrapRules {
                 ? null
                 : "the voters " + voters + details()
                         + ". If they are lost, remove them (MemberList.removing, or jangada-group.remove)";
+    }
+
+    /** Returns whether a leader knows the address of an instance from its list or its membership. */
+    public static boolean admits(InstanceReport leader, InstanceReport asker) {
+        return leader.settings().named().contains(asker.address())
+                || !leader.membersAt(asker.address()).isEmpty();
     }
 
     public static List<MembershipStep> stepsFor(InstanceReport asker, InstanceReport leader) {

@@ -62,6 +62,10 @@ public final class Connections {
         return transport.ask(group, address, question);
     }
 
+    boolean peersProveCredential() {
+        return transport.peersProveCredential();
+    }
+
     /** Informs the transport if a step has changed the members, or may have committed the identity of the group. */
     public void update(Effects effects) {
         if (effects.membership() != null || (identityIsUncommitted && effects.applyTo() > 0)) {

@@ -109,7 +109,9 @@ public final class InstanceDriver implements Duty {
                     timing.heartbeatIntervalNanos(), standing.isHosted() ? timing.electionTimeoutMinNanos() / 2 : 0);
             return nowNanos + Math.min(LEAST_PAUSE_NANOS + nowNanos - attachedAtNanos, longestNanos);
         }
-        return loggedReady && hasLeader && standing.status().current().ready() ? NEVER : WITH_TICKS;
+        return loggedReady && hasLeader && standing.status().current().ready()
+                ? NEVER
+                : standing.logsWaitAtNanos(WITH_TICKS);
     }
 
     /** Heartbeats announce only entries that this node has. So a follower needs a read to learn the commit index. */

@@ -370,6 +370,7 @@ public final class PeerSurvey implements Duty {
             rules.hasLeft();
         }
         String file = "RECOVER-" + Integer.toHexString(Long.hashCode(own.run() + ledAtNanos));
+        rules.hasCredential(parts.connections.peersProveCredential());
         rules.recoversWith(marks.describe(file));
         Decision decision = rules.decide(life.hasVoted() ? "" : setup.recovery());
         if (decision.action() != Action.WAIT_FOR_QUORUM) {
@@ -532,7 +533,11 @@ public final class PeerSurvey implements Duty {
 
     private void serve(InstanceReport own, InstanceReport asker, Turn turn) {
         // A late request, or one for another group, names another membership.
-        boolean requests = own.leads() && asker.request().equals(own.lineage().latest());
+        boolean requests = own.leads()
+                && asker.request().equals(own.lineage().latest())
+                && (own.members().isMember(asker.id())
+                        || BootstrapRules.admits(own, asker)
+                        || parts.connections.peersProveCredential());
         // An instance that has taken over the name of the leader cannot reach it.
         boolean hidesLeader = !own.leads()
                 && asker.lineage().isEmpty()

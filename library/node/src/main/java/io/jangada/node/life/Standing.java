@@ -2,6 +2,8 @@ package io.jangada.node.life;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import java.util.StringJoiner;
+import io.jangada.core.model.Membership;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.core.RaftStatus;
@@ -53,6 +55,9 @@ public final class Standing {
     private volatile boolean ready;
     private @Nullable String published;
     private long loggedAtNanos;
+
+    /** True if a node on a host waits for its first members, and has not logged that yet. */
+    private boolean hasUnloggedWait;
 
     /** @param own null for a node that asks no other instance */
     public Standing(
@@ -185,12 +190,34 @@ public final class Standing {
         connections.setSilent(!life.may(May.SEND));
     }
 
+    /** Continues the words "waits for". Returns null unless the founding rule keeps this node from an election. */
+    private @Nullable String waitForFirstMembers() {
+        if (!life.isAt(InstanceState.JOINING) || !status.raft().leader().isNone()) {
+            return null;
+        }
+        Membership first = status.raft().currentMembership();
+        StringJoiner missing = new StringJoiner("; ");
+        raft.foundingObstacles().forEach((node, why) -> {
+            String address = first.infoOf(node).address();
+            missing.add("node " + node + (address.isEmpty() ? "" : " at " + address) + ": " + why);
+        });
+        return missing.length() == 0 || !raft.rejectedBy().isNone()
+                ? null
+                : "a leader, or for all first members to report no data (" + missing + "). Start all of them";
+    }
+
+    /** Returns the time at which a node on a host logs that first members are missing, or {@code otherwise}. */
+    long logsWaitAtNanos(long otherwise) {
+        return hasUnloggedWait ? loggedAtNanos + REMINDER_NANOS : otherwise;
+    }
+
     /** Enforces the current state of the life cycle, and reports what the node waits for. */
     void update(long nowNanos) {
         enforce();
         UnreadableEntryException entry = rejection == null ? applier.unreadable() : null;
+        String founding = waitForFirstMembers();
         String reason = entry == null
-                ? life.waitingFor()
+                ? founding == null ? life.waitingFor() : founding
                 : "another member to send entry " + entry.index + ", which its disk cannot read. If no member has the"
                         + " entry or a later snapshot, restore a backup";
         boolean changed = !Objects.equals(reason, published);
@@ -200,9 +227,11 @@ public final class Standing {
         }
         // A host would log the steps of thousands of groups.
         boolean reports = setup != null && !setup.hosted() && !isOutside();
+        hasUnloggedWait = isHosted() && founding != null && (changed || hasUnloggedWait);
         boolean due = changed
                 ? rejection != null || (reports && !life.isAttached())
-                : reports && nowNanos - loggedAtNanos >= REMINDER_NANOS;
+                : (reports || hasUnloggedWait) && nowNanos - loggedAtNanos >= REMINDER_NANOS;
+        hasUnloggedWait &= !due;
         loggedAtNanos = changed || due ? nowNanos : loggedAtNanos;
         if (reason != null && due && failure == null) {
             LOG.info(inGroup("node {} waits for {}"), status.raft().self(), reason);

@@ -16,11 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BootstrapRulesTest {
     private static final String LED = " group=7 voters=ab leader=a";
 
-    /** The first report is that of the deciding instance. */
+    /** The first report is that of the deciding instance. The word "plain" stands for no credential. */
     private static Decision decide(String reports, String recovery) {
         List<InstanceReport> all =
-                Arrays.stream(reports.split("; ", -1)).map(ReportText::parse).toList();
+                Arrays.stream(reports.replace(" plain", "").split("; ", -1)).map(ReportText::parse).toList();
         BootstrapRules rules = new BootstrapRules(all.get(0));
+        rules.hasCredential(!reports.contains("plain"));
         all.forEach(report -> rules.answered(report.address(), report));
         return rules.decide(recovery);
     }
@@ -38,6 +39,8 @@ class BootstrapRulesTest {
         "a list=ab; b group=7 voters=ab, WAIT_FOR_QUORUM, let b continue alone",
         "a list=a; a" + LED + ", WAIT, its own address",
         "c list=abc; a" + LED + "; b" + LED + ", REQUEST_CHANGE, the leader a",
+        "c list=abc plain; a list=ab" + LED + "; b list=abc" + LED + ", WAIT, deploy the longer list",
+        "c list=abc plain; a list=abc" + LED + "; b list=ab" + LED + ", REQUEST_CHANGE, the leader a",
         "c list=abc; a" + LED + ", WAIT, the voters [b]",
         "c list=abc; a" + LED + "; b remove=c" + LED + ", WAIT, which remove this address",
         "c list=ac; a" + LED + "; b" + LED + ", WAIT, to list this address",

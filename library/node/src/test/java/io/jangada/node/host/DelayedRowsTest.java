@@ -41,7 +41,6 @@ class DelayedRowsTest {
         for (int seed = 1; seed <= Seeds.count(100); seed++) {
             VirtualHosts hosts = hosts(seed);
             Random random = hosts.random;
-            hosts.membership = Membership.ofVoters(NodeId.of(1), NodeId.of(2));
             make(change, hosts);
             RaftStatus before = awaitLeader(hosts, List.of(1, 2));
             hosts.pass(random.nextBoolean() ? 0 : random.nextInt(100));
@@ -187,6 +186,7 @@ class DelayedRowsTest {
     }
 
     private static void startBoth(VirtualHosts hosts, long group) {
+        hosts.membership = Membership.ofVoters(NodeId.of(1), NodeId.of(2));
         hosts.start(1, group);
         hosts.pass(hosts.random.nextInt(2_000));
         hosts.start(2, group);

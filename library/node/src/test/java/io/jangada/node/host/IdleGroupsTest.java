@@ -289,6 +289,19 @@ class IdleGroupsTest {
     }
 
     @Test
+    void aNewGroupNamesAndAwaitsItsLastFirstMember() {
+        hosts.start(1, 1);
+        hosts.start(2, 1);
+        hosts.pass(30_000);
+        assertThat(hosts.node(1, 1).status().waitingFor()).contains("(node 3: it has not answered)");
+        assertThat(hosts.node(1, 1).status().raft().term()).isZero();
+
+        hosts.start(3, 1);
+        hosts.pass(2_000);
+        assertThat(write(3, 1)).isCompletedWithValue("a#1");
+    }
+
+    @Test
     void anUnrelatedGroupWithTheSameIdKeepsItsLog() {
         Membership three = hosts.membership;
         hosts.membership = Membership.ofVoters(NodeId.of(3));
@@ -300,6 +313,7 @@ class IdleGroupsTest {
         hosts.membership = three;
         hosts.start(1, 1);
         hosts.start(2, 1);
+        hosts.foundWithout(3, 1, 1, 2);
         hosts.pass(4_000);
         hosts.node(hosts.leader(1), 1).stepDown();
         hosts.pass(1_200);

@@ -162,7 +162,10 @@ class ReturningReplicasTest {
     /** The initial membership of node 3 has no incarnations, so it cannot compare them. */
     @Test
     void aFirstMemberThatStartsLateGetsNoVoteOfAReturnedReplica() {
-        start(1, 2);
+        hosts.start(1, 1);
+        hosts.start(2, 1);
+        hosts.foundWithout(3, 1, 1, 2);
+        start();
         assertThat(write(1)).isCompleted();
         move(2, 4);
         connectOnly(Set.of(2L, 3L));

@@ -3,6 +3,7 @@ package io.jangada.node.host;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.message.FoundingReport;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
@@ -89,6 +90,13 @@ final class VirtualHosts extends VirtualRig {
                 new Group.RecordingMachine(),
                 random.nextLong());
         nodes.put(place, node);
+    }
+
+    /** Lets these hosts found a group without a silent one, as release 0.7.0 does. */
+    void foundWithout(long silent, long group, long... founders) {
+        for (long host : founders) {
+            deliver(group, new FoundingReport(NodeId.of(silent), NodeId.of(host), FoundingReport.Finding.NO_GROUP));
+        }
     }
 
     SharedTransport startHost(long host) {

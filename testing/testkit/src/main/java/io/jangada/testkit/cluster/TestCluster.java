@@ -115,6 +115,10 @@ public final class TestCluster<R extends @Nullable Object, M extends StateMachin
         }
         nodes.forEach(TestNode::assemble);
         nodes.forEach(TestNode::start);
+        // The first election needs all nodes, and the test may stop one at once.
+        TestNode<R, M> unused = await(
+                "the nodes have not founded their group",
+                () -> nodes.stream().filter(TestNode::isPastFounding).findAny());
     }
 
     M newStateMachine(int number) {

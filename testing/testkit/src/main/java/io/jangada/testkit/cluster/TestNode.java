@@ -100,6 +100,12 @@ public final class TestNode<R extends @Nullable Object, M extends StateMachine<R
         return status != null && status.health() == NodeStatus.Health.RUNNING;
     }
 
+    /** Returns whether this node has a committed entry, or has failed. */
+    boolean isPastFounding() {
+        NodeStatus status = status();
+        return status == null || !isWell() || status.raft().commitIndex() > 0;
+    }
+
     /** Returns why this node has failed; null if it has not. */
     @Nullable
     Throwable failure() {

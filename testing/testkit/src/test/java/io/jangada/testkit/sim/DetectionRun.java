@@ -39,7 +39,7 @@ final class DetectionRun {
         LOST_RESPONSES,
         LOST_COMMIT_NOTICES,
         LOST_READ,
-        /** A new group starts on all hosts except the victim, and its first messages are lost. */
+        /** A new group starts on all hosts, and its first messages are lost. */
         LOST_FOUNDING,
         FULL_DISK,
         HANGING_APPLY,
@@ -156,7 +156,7 @@ final class DetectionRun {
                 expectLossOfVictim();
             }
             case LOST_ROWS -> loseRows();
-            case LOST_FOUNDING -> foundWithoutVictim();
+            case LOST_FOUNDING -> foundWithLoss();
             case HANGING_DISK -> {
                 victim.diskHangs = true;
                 var unused = leader.node().propose(MARK);
@@ -202,12 +202,12 @@ final class DetectionRun {
         expectLossOfVictim();
     }
 
-    private void foundWithoutVictim() {
+    private void foundWithLoss() {
         long endNanos = rig.time.now() + chance.between(100, 900) * MILLISECOND;
         rig.lost = (group, message) -> rig.time.now() < endNanos && group.equals(NEW_GROUP);
-        rig.hosts.stream().filter(host -> !host.equals(victim)).forEach(host -> host.startGroup(NEW_GROUP));
+        rig.hosts.forEach(host -> host.startGroup(NEW_GROUP));
         Predicate<Host> leads = host -> host.node(NEW_GROUP).status().raft().leads();
-        awaited.add(new Sign("new leader", endNanos, () -> anySurvivor(leads)));
+        awaited.add(new Sign("new leader", endNanos, () -> rig.hosts.stream().anyMatch(leads)));
     }
 
     private boolean touchesVictim(Message message) {

@@ -33,14 +33,19 @@ final class MixedClusterTest {
             "--max-request-bytes=" + (4 << 20),
             "--request-timeout=60000");
 
-    /** While a member has not started, 0.7.0 itself uses no users, bcrypt, large commands or snapshots of files. */
+    /** While a member has not answered, 0.7.0 itself uses no users, bcrypt, large commands or snapshots of files. */
     @Test
     @Tag("slow")
-    void theLastReleaseUnderstandsAllFeaturesBeforeAllMembersHaveStarted(@TempDir Path folder) {
+    void theLastReleaseUnderstandsAllFeaturesBeforeAllMembersHaveAnswered(@TempDir Path folder) {
         Release old = Release.last();
         try (RealCluster cluster = RealCluster.unstarted(3, folder, FLAGS);
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
             Operator operator = new Operator(cluster, channels);
+            ServerNode late = cluster.nodes().get(2);
+            late.use(old);
+            cluster.nodes().forEach(ServerNode::start);
+            cluster.awaitServing(LIMIT);
+            cluster.nodes().forEach(ServerNode::kill9);
             List<ServerNode> first = cluster.nodes().subList(0, 2);
             first.forEach(ServerNode::start);
             Waiting.until("a quorum", LIMIT, () -> first.stream().allMatch(ServerNode::isServing), cluster::logs);
@@ -53,8 +58,6 @@ final class MixedClusterTest {
                 });
             }
 
-            ServerNode late = cluster.nodes().get(2);
-            late.use(old);
             late.start();
             cluster.awaitServing(LIMIT);
             assertThat(late.log()).containsPattern("snapshot of index \\d+ received: \\d+ files");

@@ -66,8 +66,10 @@ final class PackagedUnitTest {
         ChildProcess first = awaitServing(start(1, 1));
         run(1, "put", "key", "kept");
         first.kill9();
+        ChildProcess wrongMount = start(1, 3, "--data-dir=" + folder.resolve("empty"));
         List<ChildProcess> others = List.of(start(2, 3), start(3, 3));
         others.forEach(this::awaitServing);
+        wrongMount.kill9();
         assertRestart(start(1, 3), false, "Stop the nodes of the other one, move their data folders away");
 
         others.forEach(ChildProcess::kill9);

@@ -61,7 +61,8 @@ public final class Ending {
 
     /** Starts the first phase. No node may be paused within a turn. */
     public void begin() {
-        if (world.plan().has(Activity.BARE_MAJORITY)) {
+        // A majority is not enough to found a group.
+        if (world.plan().has(Activity.BARE_MAJORITY) && world.checks().committed() > 0) {
             run(new BareMajority(world, nodes, clients, furtherGroups), this::rest);
         } else {
             rest();

@@ -158,6 +158,12 @@ public final class FurtherGroup {
     /** Tests the latest committed membership, and the uncommitted ones that running replicas use (§6). */
     private boolean hasHealthyMajority(List<GroupOnHost> running) {
         MembershipAt committed = world.checks().membership();
+        // A majority is not enough to found a group.
+        if (world.checks().committed() == 0
+                && !healthyIn(committed.membership(), running)
+                        .containsAll(committed.membership().members())) {
+            return false;
+        }
         List<Membership> inForce = new ArrayList<>(List.of(committed.membership()));
         for (GroupOnHost node : running) {
             MembershipAt used = statusOf(node).raft().membership();
