@@ -44,12 +44,19 @@ final class ListedStart {
                     "Cannot combine members() with self(), peer(), join() or membership(), or start a builder twice."
                             + " To name the address of this instance, use MemberList.self");
         }
-        NodeId id = NodeId.of(Math.max(1, random >>> 1));
+        NodeId newId = NodeId.of(Math.max(1, random >>> 1));
+        NodeId id = newId;
         Disk folder = stores.folder(new StoreOwner(endpoint.cluster, id, GroupId.FIRST));
         if (folder == null) {
             throw StoreSettings.missingFolder();
         } else if (folder.list().contains(FileNames.IDENTITY)) {
-            id = FolderIdentity.load(folder).owner().node();
+            DamagedFolder stored =
+                    new DamagedFolder(folder, FolderIdentity.load(folder).owner().node());
+            if (stored.isBegun()) {
+                stored.setAside();
+            } else {
+                id = stored.member();
+            }
         }
         String address = list.findSelf()
                 .orElseThrow(() -> new IOException("Cannot start this instance: "
@@ -59,6 +66,11 @@ final class ListedStart {
         settings.membership = Membership.NONE;
         endpoint.identify(id, address);
         endpoint.listed = list.listed;
+        settings.takeNewId = () -> {
+            settings.addresses.clear();
+            settings.name(newId, address);
+            endpoint.identify(newId, address);
+        };
     }
 
     /** Returns the settings and the files for the life cycle of a node. */
@@ -93,7 +105,7 @@ final class ListedStart {
                 site instanceof HostSite,
                 peers,
                 text -> hostAndPort(text, shown.address(), site),
-                list == null ? "" : list.recovery,
+                list == null ? "" : recoveryOf(list, folder),
                 backup == null
                         ? null
                         : (members, applier) -> CompletableFuture.supplyAsync(
@@ -102,6 +114,11 @@ final class ListedStart {
                                         at -> InitialState.tested(backup, at, ports.snapshots(), folder, machine),
                                         applier),
                 folder == null ? null : new MarkFiles(folder));
+    }
+
+    /** An instance with any code founds no group, and this one matches no survivor. */
+    private static String recoveryOf(MemberList list, @Nullable Disk folder) throws IOException {
+        return list.recovery.isEmpty() && folder != null && DamagedFolder.existsIn(folder) ? "damaged" : list.recovery;
     }
 
     /** Only a new group reads the backup. So a folder with data accepts only the one with which it began. */

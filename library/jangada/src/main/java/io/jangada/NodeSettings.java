@@ -52,6 +52,9 @@ final class NodeSettings {
         return settings;
     }
 
+    /** Gives an instance with a list a random id in place of that in its folder. */
+    Runnable takeNewId = () -> {};
+
     void name(NodeId id, String address) {
         if (addresses.putIfAbsent(PeerSettings.checked(id), PeerSettings.checked(address)) != null) {
             throw new IllegalArgumentException("Node " + id + " is named twice. Call self or peer once for each node");

@@ -1,5 +1,11 @@
 package io.jangada;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.CorruptLogException;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.GroupErrors;
@@ -18,6 +24,8 @@ import java.util.Set;
 
 /** Opens the parts of a node and starts it. If a step fails, everything that was opened is closed. */
 final class NodeStart {
+    private static final Logger LOG = LoggerFactory.getLogger(Jangada.class);
+
     private NodeStart() {}
 
     static <R> RunningNode<R> run(StateMachine<R> stateMachine, NodeSettings settings, StoreSettings stores, Site site)
@@ -37,7 +45,6 @@ final class NodeStart {
 
     private static <R> RunningNode<R> open(
             StateMachine<R> stateMachine, NodeSettings settings, StoreSettings stores, Site site) throws IOException {
-        StoreOwner owner = site.owner();
         Resources files = new Resources();
         Resources services = new Resources();
         Resources onFailure = new Resources();
@@ -48,13 +55,13 @@ final class NodeStart {
         }
         try {
             StoreSettings.Stores opened = stores.initialState == null || settings.list != null
-                    ? stores.open(owner, stateMachine::lastApplied, files)
-                    : InitialState.open(stores.initialState, settings, stores, owner, stateMachine, files);
+                    ? openOrRejoin(stateMachine, settings, stores, site, files)
+                    : InitialState.open(stores.initialState, settings, stores, site.owner(), stateMachine, files);
             InitialMembers members = new InitialMembers(settings, opened, site);
             Membership initial = members.resolve();
             Site.Connection connection = site.connect(settings, opened.log());
             services.add(connection.transport()::close);
-            NodeConfig config = settings.nodeConfig(owner, initial, connection.incarnation());
+            NodeConfig config = settings.nodeConfig(site.owner(), initial, connection.incarnation());
             LocalNode.Ports ports =
                     new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock());
             ports = site.portsOf(config, ports);
@@ -84,6 +91,39 @@ final class NodeStart {
         } catch (Throwable e) {
             onFailure.closeAfter(e);
             throw e;
+        }
+    }
+
+    /** A list replaces a member through a quorum of the others. A durable state machine would keep the old state. */
+    private static StoreSettings.Stores openOrRejoin(
+            StateMachine<?> stateMachine, NodeSettings settings, StoreSettings stores, Site site, Resources files)
+            throws IOException {
+        try {
+            return stores.open(site.owner(), stateMachine::lastApplied, files);
+        } catch (CorruptLogException e) {
+            MemberList list = settings.list;
+            Disk folder = list == null ? null : stores.folder(site.owner());
+            if (list == null
+                    || folder == null
+                    || list.listed.size() < 3
+                    || stores.customLog != null
+                    || stores.customSnapshots != null
+                    || stateMachine.lastApplied() > 0) {
+                throw e;
+            }
+            DamagedFolder damaged = new DamagedFolder(folder, site.owner().node());
+            if (!damaged.hasOnlyOwnFiles()) {
+                throw e;
+            }
+            damaged.setAside();
+            LOG.error(
+                    inGroup("Cannot open the log: {} in {} is damaged or missing. This instance joins as a new member,"
+                            + " and has renamed its files to {}*. Check the disk, and delete them when it is ready"),
+                    e.file(),
+                    folder.location(),
+                    damaged.prefix());
+            settings.takeNewId.run();
+            return stores.open(site.owner(), stateMachine::lastApplied, files);
         }
     }
 

@@ -26,6 +26,8 @@ public final class FileNames {
     public static final String PART_INCOMING = "incoming-part.tmp";
     /** Contains the initial membership. The builder of a node writes it. */
     public static final String MEMBERS = "MEMBERS";
+    /** The prefix of the files of a previous member whose log could not be opened. */
+    public static final String DAMAGED = "damaged-";
     /** The file with the initial membership until it is complete. */
     private static final String MEMBERS_STAGED = "MEMBERS.tmp";
     /** Exists in the root of each new ext file system, so also in a freshly mounted volume. */
@@ -111,6 +113,7 @@ public final class FileNames {
                         && !SNAPSHOT.matcher(name).matches()
                         && !PART.matcher(name).matches()
                         && !SnapshotCalls.isWorkFolder(name)
+                        && !name.startsWith(DAMAGED)
                         && !List.of(
                                         LOCK,
                                         IDENTITY,
