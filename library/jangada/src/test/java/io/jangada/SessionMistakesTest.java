@@ -13,6 +13,7 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.core.config.Limits;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
+import io.jangada.session.SessionClock;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionLimits;
 import io.jangada.session.SessionOptions;
@@ -154,6 +155,36 @@ class SessionMistakesTest {
         node.propose(SessionCommand.open(SessionCommand.MAX_NOW_MILLIS)).join();
 
         assertThat(session.submit(bytes("a")).join()).isEqualTo("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {7_200_000, -7_200_000})
+    void theOnlySessionGetsTheTimeOfTheGroupThroughAWrapper(long errorMillis) throws Exception {
+        var sessions = wrap(new Text());
+        StateMachine<SessionReply<String>> hiding = sessions::apply;
+        var node = nodes.restart(hiding);
+        SessionClock wrong = new SessionClock() {
+            @Override
+            public long epochMillis() {
+                return System.currentTimeMillis() + errorMillis;
+            }
+
+            @Override
+            public long nanoTime() {
+                return System.nanoTime();
+            }
+
+            @Override
+            public void after(long delayNanos, Runnable task) {
+                SessionClock.system().after(delayNanos, task);
+            }
+        };
+        long startMillis = System.currentTimeMillis();
+
+        try (Session<String> session = Session.open(node, SessionOptions.DEFAULT, wrong).join()) {
+            assertThat(node.read(sessions::logTimeMillis).join()).isBetween(startMillis, System.currentTimeMillis());
+            assertThat(session.submit(bytes("a")).join()).isEqualTo("a");
+        }
     }
 
     /** Returns sessions inside a wrapper through which no argument, result or exception shows them. */

@@ -150,8 +150,17 @@ public final class Coordination implements AutoCloseable {
      */
     public Election schedule(String name, UnaryOperator<Instant> next, ScheduledJob job) {
         SharedCounter handled = new SharedCounter(instance, "schedule/" + name);
-        return join(
-                name, new DueTimes(name, handled, requireNonNull(next, "next"), requireNonNull(job, "job")), () -> {});
+        DueTimes runs = new DueTimes(
+                name, handled, instance::epochMillis, requireNonNull(next, "next"), requireNonNull(job, "job"));
+        return join(name, runs, () -> {});
+    }
+
+    /**
+     * Returns the time of the majority of the members, which schedules and {@link SharedMap#until} follow. It costs a
+     * request, and does not depend on the clock of this instance.
+     */
+    public Instant now() {
+        return Instant.ofEpochMilli(instance.epochMillis());
     }
 
     private Election join(String election, Election.Work work, Runnable revoked) {

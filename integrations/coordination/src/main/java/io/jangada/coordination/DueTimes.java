@@ -1,8 +1,10 @@
 package io.jangada.coordination;
 
+import io.jangada.api.error.RaftException;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,17 +14,22 @@ import org.slf4j.LoggerFactory;
  *
  * @param handled the time in milliseconds up to which all due times are claimed or skipped; 0 before the first start.
  *     It only grows, and an instance runs a due time only after it has moved this time past it
+ * @param groupMillis asks the group for its time
  */
-record DueTimes(String name, SharedCounter handled, UnaryOperator<Instant> next, ScheduledJob job)
+record DueTimes(
+        String name, SharedCounter handled, LongSupplier groupMillis, UnaryOperator<Instant> next, ScheduledJob job)
         implements Election.Work {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
     /** The longest wait before the clock is read again, because it can be set forward. */
     private static final long LONGEST_WAIT_MILLIS = 10_000;
 
+    private static final long RETRY_MILLIS = 100;
+    private static final long UNKNOWN = -1;
+
     @Override
     public void run(Election.Tenure tenure) throws InterruptedException {
-        handled.compareAndSet(0, System.currentTimeMillis());
+        handled.compareAndSet(0, groupMillis.getAsLong());
         while (!tenure.isOver()) {
             long previous = handled.get();
             Instant due = next.apply(Instant.ofEpochMilli(previous));
@@ -43,14 +50,27 @@ record DueTimes(String name, SharedCounter handled, UnaryOperator<Instant> next,
     }
 
     /** Returns the time in milliseconds when it is not before the due time. */
-    private static long awaitClock(Instant due) throws InterruptedException {
+    private long awaitClock(Instant due) throws InterruptedException {
         CountDownLatch never = new CountDownLatch(1);
         long dueMillis = due.plusNanos(999_999).toEpochMilli();
-        long now = System.currentTimeMillis();
-        while (now < dueMillis && !never.await(Math.min(dueMillis - now, LONGEST_WAIT_MILLIS), TimeUnit.MILLISECONDS)) {
-            now = System.currentTimeMillis();
+        long now = askTime();
+        while (now < dueMillis && !never.await(waitMillis(dueMillis, now), TimeUnit.MILLISECONDS)) {
+            now = askTime();
         }
         return now;
+    }
+
+    private static long waitMillis(long dueMillis, long nowMillis) {
+        return nowMillis == UNKNOWN ? RETRY_MILLIS : Math.min(dueMillis - nowMillis, LONGEST_WAIT_MILLIS);
+    }
+
+    /** The lease can outlast an outage, so a failed request must not end the job. */
+    private long askTime() {
+        try {
+            return groupMillis.getAsLong();
+        } catch (RaftException e) {
+            return UNKNOWN;
+        }
     }
 
     private void runOnce(Instant due, Election.Tenure tenure) {

@@ -143,7 +143,20 @@ final class Instance {
     }
 
     GroupAnswer query(GroupRequest query) {
-        CompletableFuture<GroupAnswer> answer = client.query(query);
+        return awaitRead(client.query(query));
+    }
+
+    /** Returns the time of the group in milliseconds since 1970. */
+    long epochMillis() {
+        GroupAnswer answer = awaitRead(client.time());
+        if (answer.status() != GroupAnswer.Status.DONE) {
+            throw new ReadTimeoutException(
+                    "The time of the group is unknown. Check that a majority of the members runs");
+        }
+        return answer.number();
+    }
+
+    private GroupAnswer awaitRead(CompletableFuture<GroupAnswer> answer) {
         if (!await(answer, times.requestTimeout().toNanos())) {
             throw new ReadTimeoutException(
                     "The read has no result after " + times.requestTimeout().toMillis() + " ms. "

@@ -56,7 +56,7 @@ public final class SharedMap {
     }
 
     /**
-     * Returns a view of this map whose writes create entries that end at a time, by the clock of the group's leader. A
+     * Returns a view of this map whose writes create entries that end at a time of {@link Coordination#now}. A
      * later write of the key replaces that lifetime by its own.
      */
     public SharedMap until(Instant end) {

@@ -6,9 +6,9 @@ import java.util.Random;
 /** The time, random numbers and events of one {@link Command}. Valid only during its call. */
 public interface CommandContext {
     /**
-     * Returns the time of this command, in whole milliseconds. In the transactional mode, it is the clock of the
-     * leader. It decreases only after a restore, or if the clock of an earlier command was over a minute ahead. In the
-     * deprecated mode, it is equal on all members, and decreases only after a restore.
+     * Returns the time of this command, in whole milliseconds. It is the {@linkplain
+     * io.jangada.api.RaftNode#groupTime time of the majority}. It decreases only after a restore, or in the
+     * transactional mode if most clocks are set back by over a minute.
      */
     Instant now();
 

@@ -68,6 +68,7 @@ final class TransactionalMember<S> implements ObjectMode<S> {
         Observation unused = node.whileLeading(term -> {
             TransactionRunner started = new TransactionRunner(
                     term,
+                    node::groupTime,
                     machine,
                     (request, call, nowMillis) -> setup.model.run(request, call, nowMillis, surroundings.random()),
                     setup.bounds,

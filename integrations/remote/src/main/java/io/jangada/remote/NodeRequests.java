@@ -10,7 +10,6 @@ import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
 import io.jangada.session.ResultCodec;
-import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
@@ -71,10 +70,9 @@ record NodeRequests<R>(
     private void submit(FrameBody.Command request, SessionFormat.Header header, Consumer<FrameBody> client) {
         long session = header.kind() == SessionFormat.Kind.EXECUTE ? header.sessionId() : 0;
         byte[] command = request.payload().bytes();
-        // A client whose clock is ahead would expire the sessions of all others.
-        SessionCommand.setClock(command, System.currentTimeMillis());
+        Duration timeout = Duration.ofMillis(Math.min(request.timeoutMillis(), LONGEST_ATTEMPT_MILLIS));
         // Not proposeOwned: it shortens the timeout, and a wrapper of the node checks remote commands only in propose.
-        node.propose(command, Duration.ofMillis(Math.min(request.timeoutMillis(), LONGEST_ATTEMPT_MILLIS)))
+        SessionFormat.proposing(command, () -> node.propose(command, timeout))
                 .whenComplete((reply, why) -> client.accept(why == null ? reply(reply, session) : failure(why)));
     }
 

@@ -230,7 +230,7 @@ final class CoordinationAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         LockProvider jangadaLockProvider(Coordination coordination, CoordinationProperties properties) {
-            return new ShedLockAdapter(coordination, properties.gracePeriod());
+            return new ShedLockAdapter(coordination, coordination::now, properties.gracePeriod());
         }
     }
 

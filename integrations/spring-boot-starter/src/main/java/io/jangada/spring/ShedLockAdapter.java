@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -23,18 +24,22 @@ import org.slf4j.LoggerFactory;
 /**
  * The locks of ShedLock as entries of a map. Its contract has fixed times, which also hold after the death of the
  * holder, so the entries end with a time and not with a lease.
+ *
+ * <p>ShedLock computes the ends from the clock of this machine. The entries have them in the time of the group.
  */
 final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
     private final SharedMap locks;
+    private final Supplier<Instant> groupTime;
     private final String instance;
     private final Duration gracePeriod;
 
     /** The attempts and runs in progress. The lock of this object guards both fields. */
     private final Set<Held> running = new HashSet<>();
 
-    private boolean closed;
+    private volatile boolean closed;
 
-    ShedLockAdapter(Coordination coordination, Duration gracePeriod) {
+    ShedLockAdapter(Coordination coordination, Supplier<Instant> groupTime, Duration gracePeriod) {
+        this.groupTime = groupTime;
         this.gracePeriod = gracePeriod;
         this.locks = coordination.map("shedlock");
         this.instance = coordination.instanceName();
@@ -44,12 +49,11 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
         return end + " " + UUID.randomUUID() + " " + instance;
     }
 
-    private static boolean hasEnded(String entry) {
-        return !Instant.parse(entry.substring(0, entry.indexOf(' '))).isAfter(ClockProvider.now());
-    }
-
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
+        if (closed) {
+            return Optional.empty();
+        }
         Held lock = new Held(configuration);
         synchronized (this) {
             if (closed) {
@@ -99,22 +103,45 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
         private final String name;
         private final String own;
 
+        /** The time of the group at the start, and the monotonic clock after the answer. */
+        private final Instant start;
+
+        private final long startNanos;
+
+        /** The time of the group minus the clock of this machine. A slow answer only makes the lock last longer. */
+        private final Duration offset;
+
+        private final Instant atMostUntil;
+
         /** The values that the entry can have: its own, and those of extensions with an unknown outcome. */
         private final List<String> values = new CopyOnWriteArrayList<>();
 
         Held(LockConfiguration configuration) {
             super(configuration);
             this.name = LockNames.of(configuration.getName());
-            this.own = entry(configuration.getLockAtMostUntil());
+            Instant asked = ClockProvider.now();
+            this.start = groupTime.get();
+            this.startNanos = System.nanoTime();
+            this.offset = Duration.between(asked, start);
+            this.atMostUntil = configuration.getLockAtMostUntil().plus(offset);
+            this.own = entry(atMostUntil);
             values.add(own);
         }
 
+        private boolean hasPassed(Instant time) {
+            return !time.isAfter(start.plusNanos(System.nanoTime() - startNanos));
+        }
+
+        private boolean hasEnded(String entry) {
+            return hasPassed(Instant.parse(entry.substring(0, entry.indexOf(' '))));
+        }
+
         boolean isOver() {
-            return !lockConfiguration.getLockAtMostUntil().isAfter(ClockProvider.now());
+            return hasPassed(atMostUntil);
         }
 
         boolean acquire() {
-            SharedMap ending = locks.until(lockConfiguration.getLockAtMostUntil());
+            SharedMap ending = locks.until(atMostUntil);
             try {
                 String other = ending.putIfAbsent(name, own);
                 // The group removes an entry a little after its end, at any time between these requests.
@@ -133,8 +160,8 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
 
         @Override
         protected void doUnlock() {
-            Instant end = lockConfiguration.getLockAtLeastUntil();
-            String rest = end.isAfter(ClockProvider.now()) ? entry(end) : null;
+            Instant end = lockConfiguration.getLockAtLeastUntil().plus(offset);
+            String rest = hasPassed(end) ? null : entry(end);
             try {
                 replace(end, rest);
             } catch (RaftException e) {
@@ -154,8 +181,8 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
             Held next = new Held(configuration);
             boolean extended;
             try {
-                extended = !values.stream().allMatch(ShedLockAdapter::hasEnded)
-                        && replace(configuration.getLockAtMostUntil(), next.own)
+                extended = !values.stream().allMatch(next::hasEnded)
+                        && replace(next.atMostUntil, next.own)
                         && !next.isOver();
             } catch (RaftException e) {
                 if (!e.hadNoEffect()) {

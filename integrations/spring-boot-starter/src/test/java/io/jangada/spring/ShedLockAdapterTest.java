@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The contract of a {@code LockProvider}. The clock of ShedLock is moved, so no test waits for a time. */
+/** The contract of a {@code LockProvider}. The clock of ShedLock is the time of the group, and tests move it. */
 @Timeout(120)
 final class ShedLockAdapterTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -30,8 +30,8 @@ final class ShedLockAdapterTest {
     final CoordinationExtension group = new CoordinationExtension();
 
     private final Coordination instance = group.instance("first");
-    private final ShedLockAdapter first = new ShedLockAdapter(instance, HOUR);
-    private final LockProvider second = new ShedLockAdapter(group.instance("second"), HOUR);
+    private final ShedLockAdapter first = new ShedLockAdapter(instance, ClockProvider::now, HOUR);
+    private final LockProvider second = new ShedLockAdapter(group.instance("second"), ClockProvider::now, HOUR);
 
     @AfterEach
     void resetClock() {
@@ -115,7 +115,7 @@ final class ShedLockAdapterTest {
                 .alone()
                 .requestTimeout(Duration.ofSeconds(1))
                 .start()) {
-            LockProvider locks = new ShedLockAdapter(slow, HOUR);
+            LockProvider locks = new ShedLockAdapter(slow, ClockProvider::now, HOUR);
             BlockingQueue<String> changes = new LinkedBlockingQueue<>();
             slow.map("shedlock").listen((key, value) -> changes.add(key + (value == null ? " free" : " taken")));
             SimpleLock held = locks.lock(job("extended", Duration.ZERO)).orElseThrow();

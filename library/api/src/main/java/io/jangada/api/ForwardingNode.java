@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -212,6 +213,11 @@ public abstract class ForwardingNode<R extends @Nullable Object> implements Raft
     @Override
     public void removeMetricsListener(MetricsListener listener) {
         node.removeMetricsListener(listener);
+    }
+
+    @Override
+    public CompletableFuture<Instant> groupTime() {
+        return node.groupTime();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -455,6 +456,20 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
 
     /** Removes a listener that was added with {@link #addMetricsListener}. Has no effect for an unknown listener. */
     default void removeMetricsListener(MetricsListener listener) {}
+
+    /**
+     * Returns the time of the majority of the voters, in whole milliseconds. Timers and sessions use it, so one wrong
+     * clock changes nothing. It can decrease by a small correction, or if most clocks are set back.
+     *
+     * <p>The future is usually complete at once. This node first asks the voters if it has not done that in the last
+     * minute, or if its clock has jumped. If too few answer within the request timeout, the future fails with a {@link
+     * io.jangada.api.error.ReadTimeoutException}.
+     *
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default CompletableFuture<Instant> groupTime() {
+        throw new UnsupportedOperationException(getClass() + " does not know the time of its group");
+    }
 
     /**
      * Returns the time since the last message of the current or previous leader. It is zero on the leader, and empty if

@@ -116,7 +116,7 @@ public interface StateMachine<R extends @Nullable Object> {
 
     /**
      * Returns the time of the earliest timer in the state, in milliseconds since 1970, or {@link Timers#NEVER}. When
-     * the clock of the leader reaches it, the leader writes its time to the log, for {@link #timeReached}.
+     * {@link RaftNode#groupTime} reaches it, the leader writes that time to the log, for {@link #timeReached}.
      *
      * <p>Called after each batch, so it must be fast. {@link Timers} implements it.
      */
@@ -128,7 +128,7 @@ public interface StateMachine<R extends @Nullable Object> {
      * Runs and removes the timers that are due at this time. All nodes make this call between the same commands and
      * with the same time, so it may change the state. It is possible that no timer is due.
      *
-     * @param epochMillis the clock of a leader, in milliseconds since 1970. It can be less than in the previous call
+     * @param epochMillis the time of the group, in milliseconds since 1970. It can be less than in the previous call
      */
     default void timeReached(long index, long term, long epochMillis) {}
 

@@ -42,13 +42,16 @@ import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RequestFuture;
 import io.jangada.node.request.RestoreRequest;
 import io.jangada.node.running.CurrentConfig;
 import io.jangada.node.running.InboxReceiver;
 import io.jangada.node.running.InboxWriter;
 import io.jangada.node.running.NodeLifecycle;
 import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.time.GroupTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +97,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final Standing standing;
     private final ReplicaChecks checks;
     private final Supplier<ReleaseSurvey> releases;
+    private final GroupTime time;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeWiring<R> parts) {
@@ -108,6 +112,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.writer = parts.writer;
         this.checks = parts.checks;
         this.releases = parts.releases;
+        this.time = parts.time;
         this.callbacks = parts.workers.callbacks();
         this.exit = new LeaderExit(this, clock);
         this.standing = parts.standing;
@@ -353,6 +358,26 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
      */
     public CompletableFuture<Boolean> allMembersUpgraded() {
         return checks.upgraded(releases, writer::read);
+    }
+
+    @Override
+    public CompletableFuture<Instant> groupTime() {
+        long millis = isStopped() ? GroupTime.UNKNOWN : time.epochMillis(clock.nanoTime());
+        if (millis != GroupTime.UNKNOWN) {
+            return CompletableFuture.completedFuture(Instant.ofEpochMilli(millis));
+        }
+        RequestFuture<Instant> future = writer.operationFuture();
+        time.await(future);
+        // The loop may have failed its last requests already.
+        if (isStopped()) {
+            Failure failure = standing.failure();
+            time.fail(failure == null || lifecycle.isClosed() ? RequestErrors::closed : failure::toException);
+        }
+        return future;
+    }
+
+    private boolean isStopped() {
+        return lifecycle.isClosed() || standing.failure() != null;
     }
 
     @Override

@@ -91,6 +91,7 @@ final class NodeWiring<R extends @Nullable Object> {
     final @Nullable PeerSurvey survey;
     final ReplicaChecks checks;
     final DutySlot<ReleaseSurvey> releases;
+    final GroupTime time;
     final NodeLoop<R> loop;
     final NodeLifecycle<R> lifecycle;
     final InboxWriter<R> writer;
@@ -105,7 +106,6 @@ final class NodeWiring<R extends @Nullable Object> {
     private final RecentDelays lateness;
     private final LoopReports reports;
     private final DutySlot<VersionSurvey> versions;
-    private final GroupTime time;
     private final DutySlot<Restores> restores;
 
     /** All work of a node beside the protocol, in the order of a run. A new feature is one more line. */
@@ -121,8 +121,7 @@ final class NodeWiring<R extends @Nullable Object> {
                         .receiving(Effects.ReadChunk.class, SnapshotMeta.class),
                 versions.receiving(VERSION_QUERY, VERSION),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
-                when(time::needsSurvey, () -> new ClockSurvey(time, workers.clock(), firstId))
-                        .receiving(CLOCK_QUERY, CLOCK),
+                always(new ClockSurvey(time, workers.clock(), firstId)).receiving(CLOCK_QUERY, CLOCK),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))
                         .receiving(SKIP_QUERY, SKIP),
                 when(
@@ -136,7 +135,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 when(
                         () -> !jobs.isEmpty() && !applier.isWitness(),
                         () -> new JobStarts(jobs, requests.proposals()::committedTerm, executor::afterCommitted)),
-                when(() -> applier.nextTimerMillis() != Timers.NEVER, () -> new TimeEntries(applier, workers.clock())),
+                when(() -> applier.nextTimerMillis() != Timers.NEVER, () -> new TimeEntries(applier, time)),
                 when(
                         workers.meters()::isOn,
                         () -> new QueueGauges(requests.proposals(), executor, reports, transport, workers.meters())));

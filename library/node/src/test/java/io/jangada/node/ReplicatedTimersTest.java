@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.StateMachine;
@@ -7,12 +8,14 @@ import io.jangada.api.StateSnapshot;
 import io.jangada.api.Timers;
 import io.jangada.core.config.Options;
 import io.jangada.core.message.AppendResponse;
+import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Timers of a state machine, in virtual time. */
 class ReplicatedTimersTest {
@@ -108,6 +113,40 @@ class ReplicatedTimersTest {
         assertThat(set).isCompleted();
         assertThat(rungOnAll()).isEqualTo("[4000 at 4000]");
         assertThat(leader.status().raft().lastIndex()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3_600_000, -3_600_000})
+    void aWrongClockOfTheLeaderOrItsSuccessorMovesNoTimer(long errorMillis) {
+        long day = 86_400_000;
+        group.membership.members().forEach(id -> group.skewMillis.put(id, day));
+        LocalNode<String> leader = group.elect();
+        NodeId wrong = Group.idOf(group.followerOf(leader));
+        group.skewMillis.put(Group.idOf(leader), day + errorMillis);
+        List<CompletableFuture<String>> set = List.of(set(leader, day + 4_000), set(leader, day + 20_000));
+        group.pass(4_000);
+        group.skewMillis.putAll(Map.of(Group.idOf(leader), day, wrong, day + errorMillis));
+        CompletableFuture<NodeId> transfer = leader.transferLeadership(wrong, Duration.ofSeconds(5));
+        group.passUntil(transfer::isDone);
+        group.cutOff.add(Group.idOf(leader));
+        group.skewMillis.put(wrong, day + 2 * errorMillis);
+        group.pass(20_000 - group.nowNanos / Group.MILLISECOND - 100);
+        assertThat(set).allMatch(CompletableFuture::isDone);
+        assertThat(requireNonNull(machines.get(wrong)).rung).isEqualTo("[86404000 at 86404000]");
+        group.pass(200);
+        assertThat(requireNonNull(machines.get(wrong)).rung).endsWith("[86420000 at 86420000]");
+    }
+
+    @Test
+    void aDistantTimerCausesOneSurvey() {
+        CompletableFuture<String> set = set(group.elect(), 86_400_000);
+        group.settle();
+        assertThat(set).isCompleted();
+        group.lost = message -> {
+            assertThat(message).isNotInstanceOf(StateNotice.class);
+            return false;
+        };
+        group.pass(80_000);
     }
 
     @Test

@@ -193,8 +193,8 @@ public sealed interface SessionCommand {
     }
 
     /**
-     * Replaces the clock value in the bytes of a valid command. A server calls this for the commands of its clients, so
-     * that their clocks cannot expire sessions.
+     * Replaces the clock value in the bytes of a valid command. A node replaces that value by the time of its group, so
+     * a server need not call this.
      *
      * @throws IllegalArgumentException if the clock value is out of range
      */

@@ -286,7 +286,17 @@ public final class VirtualTime implements LabTime {
 
     @Override
     public Clock clock() {
-        return scheduler::now;
+        return new Clock() {
+            @Override
+            public long nanoTime() {
+                return scheduler.now();
+            }
+
+            @Override
+            public long epochMillis() {
+                return scheduler.now() / 1_000_000;
+            }
+        };
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * The times of an instance.
  *
- * <p>The group ends an owner after its time to live. One step of the leader's clock can shorten that to 90 %. The
+ * <p>The group ends an owner after its time to live. One step of the group's time can shorten that to 90 %. The
  * instance uses only 80 %, so its clock may be up to 10 % slower than that of the leader.
  *
  * @param leaveTimeout the longest wait for the group in a close. Without an answer, the lease ends after its time to

@@ -121,6 +121,28 @@ public final class GroupClient {
         return onLoop(() -> calls.query(query, times.requestTimeout()));
     }
 
+    /** Returns an answer whose number is the time of the group, or one with the status WAITING after the timeout. */
+    public CompletableFuture<GroupAnswer> time() {
+        long deadlineNanos = loop.nanoTime() + times.requestTimeout().toNanos();
+        return onLoop(() -> askTime(deadlineNanos));
+    }
+
+    private CompletableFuture<GroupAnswer> askTime(long deadlineNanos) {
+        Duration rest = Duration.ofNanos(Math.max(POLL_NANOS, deadlineNanos - loop.nanoTime()));
+        return calls.query(new GroupRequest.GetTime(), rest).thenCompose(answer -> {
+            if (answer.status() == GroupAnswer.Status.REJECTED) {
+                // A member of release 0.7.0 does not know the query.
+                return CompletableFuture.completedFuture(
+                        new GroupAnswer(GroupAnswer.Status.DONE, loop.epochMillis(), null, List.of()));
+            } else if (answer.status() != GroupAnswer.Status.WAITING || deadlineNanos - loop.nanoTime() <= 0) {
+                return CompletableFuture.completedFuture(answer);
+            }
+            CompletableFuture<Void> paused = new CompletableFuture<>();
+            loop.after(POLL_NANOS, () -> paused.complete(null));
+            return paused.thenCompose(over -> askTime(deadlineNanos));
+        });
+    }
+
     /** Sends a command for the current owner. Between two leases, waits for the next one. */
     public CompletableFuture<GroupAnswer> ownedCommand(LongFunction<GroupRequest> forOwner) {
         long deadlineNanos = loop.nanoTime() + times.requestTimeout().toNanos();

@@ -10,6 +10,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionReply;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +69,12 @@ public final class HeldQueries extends ForwardingNode<SessionReply<GroupAnswer>>
     }
 
     GroupAnswer answer(GroupRequest query) {
-        if (query instanceof GroupRequest.GetVoters) {
+        if (query instanceof GroupRequest.GetTime) {
+            CompletableFuture<Instant> time = groupTime();
+            return time.isDone() && !time.isCompletedExceptionally()
+                    ? new GroupAnswer(GroupAnswer.Status.DONE, time.join().toEpochMilli(), null, List.of())
+                    : new GroupAnswer(GroupAnswer.Status.WAITING, 0, null, List.of());
+        } else if (query instanceof GroupRequest.GetVoters) {
             Membership members = status().raft().currentMembership();
             List<GroupAnswer.Row> rows = members.members().stream()
                     .filter(members::isVoter)

@@ -224,6 +224,14 @@ public sealed interface GroupRequest {
         }
     }
 
+    /** A query for the time of the group. The answer is {@code WAITING} while the member asks the other voters. */
+    record GetTime() implements GroupRequest {
+        @Override
+        public void writeTo(DataOutputStream out) throws IOException {
+            out.writeByte(32);
+        }
+    }
+
     static GroupRequest decode(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         GroupRequest request = read(in);
@@ -268,6 +276,7 @@ public sealed interface GroupRequest {
             case 14 -> new AwaitChanges(WireText.readName(in), in.readLong(), in.readInt());
             case 15 -> new GetNewGroupWait();
             case 16 -> new GetVoters();
+            case 32 -> new GetTime();
             default -> throw new IOException("the code " + code + " is unknown");
         };
     }

@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One seed: three members and two remote clients work under partitions, lost and late messages, pauses, closes,
- * restarts and clocks that drift. Each third seed restores backups and loses the whole group; the others have wall
- * clocks that differ and are set. Short scenarios follow, with schedules that random faults rarely produce.
+ * restarts and clocks that drift. A third of the seeds restores backups and loses the whole group, a third has wall
+ * clocks that all differ and are set, and a third has one wrong clock among the members. Short scenarios follow,
+ * with schedules that random faults rarely produce.
  */
 public final class ChaosRun {
     private static final int INSTANCES = 5;
@@ -56,6 +57,9 @@ public final class ChaosRun {
     private final SimRandom chance;
     private final boolean restoring;
 
+    /** Null unless the clocks of a majority are right. */
+    private final @Nullable TimeChecks timeChecks;
+
     /** With short pauses, faults overlap. With long ones, the group runs well enough to expire leases in time. */
     private final long faultPauseNanos;
 
@@ -68,6 +72,7 @@ public final class ChaosRun {
         this.chance = group.chance;
         group.newGroupWait = TIMES.timeToLive();
         this.restoring = seed % 3 == 0;
+        this.timeChecks = seed % 3 == 2 ? new TimeChecks(group, ledger) : null;
         this.faultPauseNanos = (seed % 2 == 0 ? 1_500 : 4_000) * MILLI;
     }
 
@@ -79,6 +84,9 @@ public final class ChaosRun {
     List<String> run() {
         for (int number = 1; number <= INSTANCES; number++) {
             start(number);
+        }
+        if (timeChecks != null) {
+            timeChecks.start(this::instance, CHAOS);
         }
         group.network.startFaults();
         group.time.after(2_000 * MILLI, this::fault);
@@ -193,8 +201,12 @@ public final class ChaosRun {
     }
 
     private void start(int number) {
-        VirtualProcess process = new VirtualProcess(group.time, chance.pick(RATES), !restoring);
-        process.shiftWallClock(restoring ? chance.between(-500, 500) : chance.between(-100_000, 100_000));
+        VirtualProcess process = new VirtualProcess(group.time, chance.pick(RATES), !restoring && timeChecks == null);
+        if (timeChecks != null) {
+            timeChecks.setClock(number, process);
+        } else {
+            process.shiftWallClock(restoring ? chance.between(-500, 500) : chance.between(-100_000, 100_000));
+        }
         VirtualInstance instance = new VirtualInstance(group, number, process, TIMES, ledger);
         instances.put(number, instance);
         instance.work(history);
@@ -240,11 +252,13 @@ public final class ChaosRun {
             restart(instance(number), duration);
         } else if (kind >= 4 && restoring) {
             group.leader().ifPresent(leader -> leader.process.run(() -> backUpOrRestore(leader)));
+        } else if (kind >= 4 && timeChecks != null) {
+            timeChecks.jump();
         } else if (kind >= 4 && group.time.now() >= nextClockStep) {
             nextClockStep = group.time.now() + 2 * TIMES.timeToLive().toNanos();
             // The longest step also expires all sessions.
             long step = chance.pick(List.of(-3_600_000L, -5_000L, 5_000L, 60_000L, 900_000L));
-            group.leader().ifPresent(leader -> leader.process.shiftWallClock(step));
+            instances.values().forEach(each -> each.process.shiftWallClock(step));
         }
     }
 

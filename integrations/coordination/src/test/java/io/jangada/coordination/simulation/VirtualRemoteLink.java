@@ -14,7 +14,6 @@ import io.jangada.coordination.state.CoordinationState;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.core.model.NodeId;
-import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
 import io.jangada.testkit.virtual.VirtualProcess;
 import java.time.Duration;
@@ -35,11 +34,7 @@ final class VirtualRemoteLink implements GroupLink {
         RaftNode<SessionReply<GroupAnswer>> anyMember = new ForwardingNode<>(group.member(1).local) {
             @Override
             public CompletableFuture<SessionReply<GroupAnswer>> propose(byte[] command) {
-                return call(member -> {
-                    byte[] copy = command.clone();
-                    SessionCommand.setClock(copy, member.process.epochMillis());
-                    return member.local.propose(copy);
-                });
+                return call(member -> member.local.propose(command));
             }
         };
         this.sessions = new MemberLink(

@@ -137,9 +137,9 @@ public final class EventPump {
 
     private CompletableFuture<?> move(byte kind, Stream<Map.Entry<String, byte[]>> events, Leadership<?> term) {
         LongStream ids = events.limit(MOVED_EVENTS).mapToLong(event -> RowMap.numberOf(event.getKey()));
-        LongStream time = LongStream.of(surroundings.clock().epochMillis());
-        return term.propose(
-                OutcomeMachine.numbered(kind, LongStream.concat(time, ids).toArray()));
+        return node.groupTime()
+                .thenApply(now -> LongStream.concat(LongStream.of(now.toEpochMilli()), ids))
+                .thenCompose(numbers -> term.propose(OutcomeMachine.numbered(kind, numbers.toArray())));
     }
 
     private CompletableFuture<?> deliver(RowMap events, Leadership<?> term) {

@@ -13,13 +13,17 @@ final class InheritedWork {
 
     private final String lastRunning;
     private final long lastRequest;
-    private final long startMillis;
+    private long startMillis = -1;
     private int left = MAX_COMMANDS;
 
-    InheritedWork(OutcomeMachine machine, long term, long startMillis) {
+    InheritedWork(OutcomeMachine machine, long term) {
         this.lastRunning = machine.version().head.running();
         this.lastRequest = machine.lastRequestBefore(term);
-        this.startMillis = startMillis;
+    }
+
+    /** Takes the first time of this leadership as its start. */
+    void timeIs(long nowMillis) {
+        startMillis = startMillis < 0 ? nowMillis : startMillis;
     }
 
     boolean wasRunning(PendingWork work) {

@@ -63,7 +63,7 @@ final class PendingWork {
     }
 
     /**
-     * Returns how long this request has waited, or 0 for a timer. The latest request and the clock of the leader must
+     * Returns how long this request has waited, or 0 for a timer. The latest request and the time of the group must
      * both show that time, because either can be ahead.
      */
     long waitedMillis(ObjectVersion version, long clockMillis) {

@@ -4,9 +4,12 @@ import io.jangada.api.Leadership;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.session.SessionReply;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +25,8 @@ public final class TransactionRunner {
     static final long MAX_EVENT_BYTES = 32 << 20;
     private static final int MAX_BATCH_COMMANDS = 256;
     /**
-     * If the clock is earlier than the time of the last command by at most this much, commands keep that time. If the
-     * difference is larger, they get the time of the clock.
+     * If the time of the group is earlier than that of the last command by at most this much, commands keep the later
+     * time. If the difference is larger, they get the time of the group.
      */
     private static final long MAX_SKEW_MILLIS = 60_000;
 
@@ -67,6 +70,15 @@ public final class TransactionRunner {
     private final Duration deadline;
     private final Surroundings surroundings;
     private final InheritedWork inherited;
+    private final Supplier<CompletableFuture<Instant>> groupTime;
+
+    /** The request for the time of the group while the runner waits for it. */
+    private @Nullable CompletableFuture<Instant> timeRequest;
+
+    /** The time of the group at the latest search for work, and the monotonic clock at that moment. */
+    private long clockMillis;
+
+    private long clockNanos;
 
     /** The data after all proposed outcomes and the batch. */
     private TableSet data = TableSet.EMPTY;
@@ -97,6 +109,7 @@ public final class TransactionRunner {
     /** @param deadline the time after which a waiting request is rejected */
     public TransactionRunner(
             Leadership<SessionReply<byte[]>> leadership,
+            Supplier<CompletableFuture<Instant>> groupTime,
             OutcomeMachine machine,
             Program program,
             Bounds bounds,
@@ -108,8 +121,8 @@ public final class TransactionRunner {
         this.bounds = bounds;
         this.deadline = deadline;
         this.surroundings = surroundings;
-        this.inherited = new InheritedWork(
-                machine, leadership.term(), surroundings.clock().epochMillis());
+        this.groupTime = groupTime;
+        this.inherited = new InheritedWork(machine, leadership.term());
     }
 
     /** Looks for work, in another thread. */
@@ -138,12 +151,11 @@ public final class TransactionRunner {
                 head = committed.head;
                 lastRequest = 0;
             }
-            long clockMillis = surroundings.clock().epochMillis();
-            long latestMillis = Math.max(timeMillis, head.timeMillis());
-            timeMillis =
-                    latestMillis - clockMillis > MAX_SKEW_MILLIS ? clockMillis : Math.max(clockMillis, latestMillis);
             PendingWork work = PendingWork.requestAfter(committed, lastRequest);
             long timerMillis = PendingWork.firstTimerMillis(data);
+            if ((work == null && timerMillis == Long.MAX_VALUE) || !readTime()) {
+                break;
+            }
             if (timerMillis != Long.MAX_VALUE && (work == null || !inherited.wasRunning(work))) {
                 // The announced command is first, because the next outcome replaces the announcement.
                 PendingWork timer = PendingWork.firstTimer(data);
@@ -151,7 +163,7 @@ public final class TransactionRunner {
                 work = isNext || inherited.wasRunning(timer) ? timer : work;
             }
             if (work == null) {
-                setAlarm(timerMillis, clockMillis);
+                setAlarm(timerMillis);
                 break;
             } else if (refusal != null && refusal.id.equals(work.id)) {
                 add(work, CommandEffect.rejected(refusal.reason), true);
@@ -182,6 +194,26 @@ public final class TransactionRunner {
             flush();
         }
         return null;
+    }
+
+    /** Returns false if the time of the group is unknown. The runner then wakes at the end of the request. */
+    private boolean readTime() {
+        if (timeRequest != null && !timeRequest.isDone()) {
+            return false;
+        }
+        CompletableFuture<Instant> request = groupTime.get();
+        if (!request.isDone() || request.isCompletedExceptionally()) {
+            timeRequest = request;
+            request.whenComplete(
+                    (time, failure) -> surroundings.clock().after(failure == null ? 0 : RETRY_NANOS, this::wake));
+            return false;
+        }
+        clockMillis = request.join().toEpochMilli();
+        clockNanos = surroundings.clock().nanoTime();
+        inherited.timeIs(clockMillis);
+        long latestMillis = Math.max(timeMillis, head.timeMillis());
+        timeMillis = latestMillis - clockMillis > MAX_SKEW_MILLIS ? clockMillis : Math.max(clockMillis, latestMillis);
+        return true;
     }
 
     /** Returns false if the call was abandoned. Another thread has then taken over. */
@@ -218,7 +250,8 @@ public final class TransactionRunner {
         if (recovering) {
             return;
         }
-        CommandEffect effect = work.completed(ran, data, surroundings.clock().epochMillis(), harmful);
+        long nowMillis = clockMillis + TimeUnit.NANOSECONDS.toMillis(surroundings.clock().nanoTime() - clockNanos);
+        CommandEffect effect = work.completed(ran, data, nowMillis, harmful);
         if (batch.bytes() + effect.size() > maxBatchBytes) {
             flush();
         }
@@ -287,10 +320,10 @@ public final class TransactionRunner {
         }
     }
 
-    private void setAlarm(long dueMillis, long clockMillis) {
+    private void setAlarm(long dueMillis) {
         // The limit lets the runner notice that the clock was set.
         long atMillis = Math.min(dueMillis, clockMillis + MAX_ALARM_MILLIS);
-        if (dueMillis != Long.MAX_VALUE && atMillis < alarmMillis) {
+        if (atMillis < alarmMillis) {
             alarmMillis = atMillis;
             surroundings.clock().after(TimeUnit.MILLISECONDS.toNanos(atMillis - clockMillis), () -> ring(atMillis));
         }

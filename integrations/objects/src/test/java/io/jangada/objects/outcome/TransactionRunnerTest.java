@@ -10,6 +10,7 @@ import io.jangada.session.SessionReply;
 import io.jangada.testkit.sim.Scheduler;
 import io.jangada.testkit.virtual.VirtualProcess;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -80,6 +81,7 @@ final class TransactionRunnerTest {
         });
         TransactionRunner runner = new TransactionRunner(
                 new Term(term),
+                () -> CompletableFuture.completedFuture(Instant.ofEpochMilli(process.epochMillis())),
                 machine,
                 program,
                 TransactionRunner.Bounds.DEFAULT,

@@ -63,6 +63,7 @@ final class BankProcess {
         this.second = second;
         process = new VirtualProcess(run.time);
         process.shiftWallClock(random.between(-500, 500));
+        run.wrongClock.started(folder.id, process);
         long lagNanos = random.pick(List.of(MILLI / 10, MILLI, 15 * MILLI));
         Surroundings surroundings = new Surroundings(
                 process, task -> process.after(random.exponential(lagNanos), task), ProcessOutside::new);
@@ -110,6 +111,7 @@ final class BankProcess {
             history.seen.add("listener fails");
             throw new IOException("The receiver is unreachable");
         }
+        history.require(run.wrongClock.isPast(id / 1_000), "event " + id + " has an id from a wrong clock");
         history.delivered(id, notice);
         if (run.hasFaults() && random.chance(0.03)) {
             history.seen.add("listener blocks");
@@ -155,6 +157,7 @@ final class BankProcess {
                 List<Ending> endings = order.id() < 0 ? TIMER_ENDINGS : run.endings;
                 ending = run.hasFaults() && random.chance(0.5) ? random.pick(endings) : Ending.RETURNS;
             }
+            run.wrongClock.commandRuns();
             return history.begin(order, ending);
         }
 

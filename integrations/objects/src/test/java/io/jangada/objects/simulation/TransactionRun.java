@@ -65,6 +65,7 @@ final class TransactionRun {
     final BlockingScheduler threads = new BlockingScheduler(time);
     final BankHistory history = new BankHistory();
     final SimRandom random;
+    final WrongClock wrongClock;
 
     /** The unusual endings of this seed. */
     final List<Ending> endings = new ArrayList<>(List.of(Ending.SLOW));
@@ -78,6 +79,7 @@ final class TransactionRun {
 
     TransactionRun(long seed) {
         random = new SimRandom(seed);
+        wrongClock = new WrongClock(time, random.fork("clocks"), history.seen);
         network = new VirtualNetwork(time, random, random.pick(List.of(MILLI, 5 * MILLI, 15 * MILLI)));
         network.observe(message -> {
             if (message instanceof SnapshotRequest) {
@@ -115,12 +117,14 @@ final class TransactionRun {
     private void start() {
         lastId = random.pick(List.of(1, 3, 3, 3, 3, 3, 3, 5));
         List<NodeId> ids = IntStream.rangeClosed(1, lastId).mapToObj(NodeId::of).toList();
+        wrongClock.choose(ids);
         for (NodeId id : ids) {
             Folder folder = new Folder(id, new VirtualNode(network), Membership.ofVoters(ids));
             members.add(new BankProcess(this, folder, random.chance(0.4)));
         }
         operate();
         await("the first election", () -> leader().isPresent());
+        members.forEach(each -> retry("the time", () -> each.replica.node().groupTime()));
     }
 
     private void disturb() {
@@ -135,6 +139,7 @@ final class TransactionRun {
             if (random.chance(0.7)) {
                 time.after(atNanos + random.exponential(40 * MILLI), () -> inject(random.pick(faults)));
             }
+            wrongClock.jumpAround(atNanos);
             atNanos += random.exponential(600 * MILLI);
         }
         threads.runUntil(() -> false, atNanos + SECOND / 2);
@@ -191,6 +196,7 @@ final class TransactionRun {
         }
         history.seen.add(fault.name());
         NodeId id = victim.folder.id();
+        wrongClock.jumpAround(0);
         switch (fault) {
             case CRASH -> crash(victim);
             case CRASH_OF_ALL -> running().toList().forEach(this::crash);
@@ -205,7 +211,7 @@ final class TransactionRun {
             case SLOW_LINK -> network.delay(id, random.between(300, 550) * MILLI);
             case PAUSE -> victim.process.pause(random.between(MILLI, MAX_PAUSE_NANOS));
             case STEP_DOWN -> victim.replica.node().stepDown();
-            case CLOCK_JUMP -> victim.process.shiftWallClock(random.between(-2_000, 2_000));
+            case CLOCK_JUMP -> wrongClock.nudge(victim.process, random.between(-2_000, 2_000));
             case SHORT_SESSIONS -> {
                 SessionLimits limits = SessionLimits.DEFAULT.withTimeToLive(Duration.ofSeconds(3));
                 victim.replica.node().propose(SessionCommand.setLimits(limits, victim.process.epochMillis()));
@@ -314,6 +320,7 @@ final class TransactionRun {
                 "a comparison",
                 () -> leader().orElse(members.get(0)).replica.node().compareStates(Duration.ofSeconds(2)));
         assertThat(states.suspects()).as("%s", states).isEmpty();
+        journal.forEach(receipt -> history.require(wrongClock.fits(receipt), receipt + " has a wrong time"));
         history.check(journal);
     }
 

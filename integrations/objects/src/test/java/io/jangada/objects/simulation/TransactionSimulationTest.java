@@ -43,7 +43,7 @@ final class TransactionSimulationTest {
                     .contains("rejected: unknown command", "CommandFailedException", "OutcomeUnknownException")
                     .contains("runs with different endings", "effect without a result", "cancelled timer")
                     .contains("listener fails", "listener blocks", "repeated event", "dropped event", "query hangs")
-                    .contains("event set aside");
+                    .contains("event set aside", "fast clock", "slow clock");
         }
     }
 

@@ -6,6 +6,7 @@ import io.jangada.coordination.Coordination;
 import io.jangada.coordination.SharedMap;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -23,12 +24,13 @@ import org.springframework.context.annotation.Configuration;
 
 /**
  * The promises of {@code docs/library/coordination/spring.md} for ShedLock. The tests share one application, and use
- * different names. They move the clock of ShedLock instead of waiting.
+ * different names.
  */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ShedLockContractTest {
     private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration SHORT = Duration.ofMillis(200);
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
@@ -71,28 +73,43 @@ final class ShedLockContractTest {
         lock("plain", Duration.ZERO).orElseThrow().unlock();
     }
 
-    @Test
-    void lockAtLeastForOutlastsTheUnlock() {
-        lock("least", Duration.ofMinutes(30)).orElseThrow().unlock();
-        afterMinutes(20);
-        assertThat(lock("least", Duration.ZERO)).isEmpty();
-        afterMinutes(40);
-        lock("least", Duration.ZERO).orElseThrow().unlock();
+    private void awaitEnd(String name, Instant earliest) throws InterruptedException {
+        Optional<SimpleLock> next = lock(name, Duration.ZERO);
+        for (; next.isEmpty(); next = lock(name, Duration.ZERO)) {
+            Thread.sleep(5);
+        }
+        assertThat(Instant.now()).isAfter(earliest.minusMillis(2)); // Clocks are read in whole milliseconds.
     }
 
     @Test
-    void lockAtMostForEndsALockUnlessItIsExtended() {
+    void lockAtLeastForOutlastsTheUnlock() throws InterruptedException {
+        Instant end = ClockProvider.now().plus(SHORT);
+        lock("least", SHORT).orElseThrow().unlock();
+        awaitEnd("least", end);
+    }
+
+    @Test
+    void lockAtMostForEndsALockAndALateUnlockChangesNothing() throws InterruptedException {
+        Instant end = ClockProvider.now().plus(SHORT);
         SimpleLock late = lock("most", Duration.ZERO).orElseThrow();
-        SimpleLock extended = lock("extended", Duration.ZERO)
-                .orElseThrow()
-                .extend(HOUR.multipliedBy(2), Duration.ZERO)
-                .orElseThrow();
-        afterMinutes(70);
-        SimpleLock next = lock("most", Duration.ZERO).orElseThrow();
-        late.unlock();
+        // On a busy machine, the short lock can end before it is returned.
+        Optional<SimpleLock> shortened = late.extend(SHORT, Duration.ZERO);
+        awaitEnd("most", end);
+        shortened.ifPresent(SimpleLock::unlock);
         assertThat(lock("most", Duration.ZERO)).isEmpty();
-        assertThat(lock("extended", Duration.ZERO)).isEmpty();
-        next.unlock();
-        extended.unlock();
+    }
+
+    @Test
+    void aWrongClockOfAnInstanceEndsNoLockEarlyOrLate() throws InterruptedException {
+        afterMinutes(-120);
+        SimpleLock held = lock("slow", Duration.ZERO).orElseThrow();
+        afterMinutes(120);
+        assertThat(lock("slow", Duration.ZERO)).isEmpty();
+        held.unlock();
+
+        Instant end = Instant.now().plus(SHORT);
+        lock("fast", SHORT).orElseThrow().unlock();
+        resetClock();
+        awaitEnd("fast", end);
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.api.internal;
 
 import io.jangada.core.model.Entry;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The parser of session commands, for the sessions and the node. {@code SessionCommand} describes the bytes. */
@@ -15,6 +16,8 @@ public final class SessionFormat {
     public static final int CLOCK_OFFSET = 2;
     public static final long MAX_NOW_MILLIS = 253_402_300_799_999L;
     public static final int EXECUTE_HEADER_BYTES = 38;
+
+    private static final ThreadLocal<byte @Nullable []> PROPOSED = new ThreadLocal<>();
 
     /** The kinds of commands, in the order of their codes. */
     public enum Kind {
@@ -131,12 +134,28 @@ public final class SessionFormat {
         return header != null && header.sessionId < entry.index();
     }
 
-    /** Lowers the clock value of a session command to a limit. Leaves the own commands of a wrapper unchanged. */
-    public static void limitClock(byte[] command, long limitMillis) {
-        if (command.length >= Kind.OPEN.minBytes
-                && ByteBuffer.wrap(command).getLong(CLOCK_OFFSET) > limitMillis
-                && headerOf(command) != null) {
-            ByteBuffer.wrap(command).putLong(CLOCK_OFFSET, limitMillis);
+    /**
+     * Runs the proposal of a session command, and identifies it to the node. A wrapper of the state machine can hide
+     * the sessions until their first command is applied, and the bytes alone could be a command of the user.
+     */
+    public static <T> T proposing(byte[] command, Supplier<T> proposal) {
+        PROPOSED.set(command);
+        try {
+            return proposal.get();
+        } finally {
+            PROPOSED.set(null);
+        }
+    }
+
+    /** Returns whether the calling thread is in {@link #proposing} for this array. */
+    public static boolean isProposing(byte[] command) {
+        return command.length >= Kind.OPEN.minBytes && command[0] == VERSION && PROPOSED.get() == command;
+    }
+
+    /** Replaces the clock value of a session command. Leaves the own commands of a wrapper unchanged. */
+    public static void stamp(byte[] command, long epochMillis) {
+        if (command.length >= Kind.OPEN.minBytes && command[0] == VERSION && headerOf(command) != null) {
+            ByteBuffer.wrap(command).putLong(CLOCK_OFFSET, Math.min(epochMillis, MAX_NOW_MILLIS));
         }
     }
 }

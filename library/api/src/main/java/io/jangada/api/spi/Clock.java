@@ -9,7 +9,7 @@ public interface Clock {
     /** Returns the nanoseconds since an arbitrary but fixed time. The value never decreases. Thread-safe. */
     long nanoTime();
 
-    /** Returns the milliseconds since 1970, which only the timers of a state machine need. Thread-safe. */
+    /** Returns the milliseconds since 1970, from which the voters compute the time of the group. Thread-safe. */
     default long epochMillis() {
         return System.currentTimeMillis();
     }

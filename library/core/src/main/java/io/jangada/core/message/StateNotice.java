@@ -6,7 +6,8 @@ import io.jangada.core.model.NodeId;
  * A question or an answer about the state machine of a member. The node handles it, and the core ignores it.
  *
  * @param id the {@linkplain io.jangada.core.model.Entry#markId() id of a mark}, or the number of a query for versions
- * @param format the format of a digest, or 1 in a query for a skip that counts failures; otherwise 0
+ * @param format the format of a digest, or 1 in a query for a skip that counts failures, or 1 with the
+ *     clock of a member that has an agreed time; otherwise 0
  */
 public record StateNotice(NodeId from, NodeId to, Kind kind, long id, int format, long value)
         implements ExtensionMessage {
@@ -35,9 +36,9 @@ public record StateNotice(NodeId from, NodeId to, Kind kind, long id, int format
          * applied it, and otherwise 0.
          */
         SKIP(9),
-        /** Asks for the clock. */
+        /** Asks for the clock. The {@code value} is the time on which the voters have agreed, or 0. */
         CLOCK_QUERY(10),
-        /** The clock of the sender is {@code value}, in milliseconds since 1970. */
+        /** The clock of the sender is {@code value}, in milliseconds since 1970; with id 0, the agreed time. */
         CLOCK(11),
         /** As {@link #DIGEST}, but the state is from a snapshot that no comparison has confirmed. */
         DIGEST_OF_COPY(12);

@@ -53,6 +53,7 @@ public final class SessionChecks implements SessionListener {
     private final long lastAtStart;
 
     private volatile boolean hasSessions;
+    private volatile boolean hasSessionClient;
     private volatile Verdict verdict;
     private volatile long logTimeMillis;
     private volatile long expiryMillis;
@@ -133,6 +134,18 @@ public final class SessionChecks implements SessionListener {
     /** Returns whether the state machine has sessions. A wrapper can hide them until its first command. Thread-safe. */
     public boolean hasSessions() {
         return hasSessions;
+    }
+
+    /** Records a proposal, on the thread of its caller. */
+    public void proposed(byte[] command) {
+        if (!getsSessionCommands() && SessionFormat.isProposing(command)) {
+            hasSessionClient = true;
+        }
+    }
+
+    /** Returns whether the commands with the format of sessions need the time of the group. Thread-safe. */
+    public boolean getsSessionCommands() {
+        return hasSessions || hasSessionClient;
     }
 
     /** Returns whether proposals must wait until this node has applied more entries. Thread-safe. */

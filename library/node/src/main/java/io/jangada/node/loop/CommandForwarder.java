@@ -84,13 +84,15 @@ public final class CommandForwarder {
         }
     }
 
-    /** Returns the action that limits the clock values of the next session commands, or null if they must wait. */
+    /** Returns the action that writes the time into the next session commands, or null if they must wait. */
     private @Nullable Consumer<byte[]> prepareSessions(RaftStatus status, long nowNanos) {
         SessionChecks sessions = applier.sessions();
-        if (!sessions.hasSessions() || !proposals.hasNext(status)) {
+        if (!sessions.getsSessionCommands() || !proposals.hasNext(status)) {
             return command -> {};
         }
-        long earliest = sessions.holdsProposals(nowNanos) ? -1 : time.epochMillis(nowNanos);
+        long earliest = sessions.hasSessions() && sessions.holdsProposals(nowNanos)
+                ? GroupTime.UNKNOWN
+                : time.epochMillis(nowNanos);
         long latest = earliest + time.uncertaintyMillis();
         long epochMillis =
                 earliest < 0 || earliest == latest ? earliest : sessions.chooseTime(earliest, latest, nowNanos);
@@ -98,7 +100,7 @@ public final class CommandForwarder {
             dueNanos = Math.min(dueNanos, nowNanos + SESSION_PAUSE_NANOS);
             return null;
         }
-        return command -> SessionFormat.limitClock(command, epochMillis);
+        return command -> SessionFormat.stamp(command, epochMillis);
     }
 
     private boolean rests(Turn turn, long nowNanos) {

@@ -111,6 +111,7 @@ public final class InboxWriter<R> {
 
     /** Returns the reason why a command is rejected at once, or null. A retry on a stopped node cannot succeed. */
     private @Nullable RaftException rejection(byte[] command, int earlier, long earlierBytes) {
+        parts.applier().sessions().proposed(command);
         RaftException why = admission.rejection(command, earlier, earlierBytes);
         if (!(why instanceof OverloadedException)) {
             return why != null ? why : parts.applier().rejection(command);

@@ -1,85 +1,135 @@
 package io.jangada.node.time;
 
+import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RequestFuture;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time that a majority of the voters has reached, for the commands of sessions. A command with a later time would
- * expire the sessions of all other clients. Only for the thread of the loop.
- *
- * <p>It needs a {@link ClockSurvey} before its first use, after the clock has jumped forward, and from time to time.
+ * The time of the majority of the voters: the clock of this node, with the correction from the latest {@link
+ * ClockSurvey}. Only a use of the time starts a survey, so an idle group has none. Thread-safe.
  */
 public final class GroupTime {
-    static final long TOLERANCE_MILLIS = 1_000;
-    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** The result of {@link #epochMillis} while the other voters must answer first. */
+    public static final long UNKNOWN = -1;
 
-    /** The clocks of this node at the start of a survey. */
-    record Start(long nanos, long millis) {}
+    /** Clocks agree if they differ by at most this much. A smaller jump of a clock is ignored. */
+    static final long TOLERANCE_MILLIS = 500;
+
+    private static final long REPEAT_MILLIS = 30_000;
+    private static final long VALID_MILLIS = 2 * REPEAT_MILLIS;
+    private static final long REPEAT_IN_DOUBT_MILLIS = 1_000;
+    private static final int MAX_WAITING = 10_000;
+
+    /**
+     * The result of a survey.
+     *
+     * @param nanos the monotonic clock of this node at the end of the survey
+     * @param ownMillis its wall clock at that moment
+     * @param correctionMillis the time of the group minus that clock
+     * @param uncertaintyMillis how much later the time can be, because two clocks disagree and nothing decides
+     */
+    record Reading(long nanos, long ownMillis, long correctionMillis, long uncertaintyMillis) {}
 
     private final Clock clock;
     private final Inbox<?> inbox;
-    private @Nullable Start latest;
-    private boolean asks;
-    private boolean known;
-    private long aheadMillis;
-    /** The part of {@link #aheadMillis} that a majority of all voters shows. */
-    private long provenMillis;
+    private final List<RequestFuture<Instant>> waiting = new ArrayList<>(0);
+    private volatile @Nullable Reading latest;
+    private volatile boolean asks;
 
     public GroupTime(Clock clock, Inbox<?> inbox) {
         this.clock = clock;
         this.inbox = inbox;
     }
 
-    /** Returns how much later than {@link #epochMillis} the time can be, because no majority agrees on it. */
-    public long uncertaintyMillis() {
-        return aheadMillis - provenMillis;
-    }
-
-    /** Returns the time in milliseconds since 1970, or -1 until the other voters have answered. */
+    /** Returns the time in milliseconds since 1970, or {@link #UNKNOWN}. The end of a survey wakes all duties. */
     public long epochMillis(long nowNanos) {
-        long ownMillis = clock.epochMillis();
-        long ageNanos = latest == null ? 0 : nowNanos - latest.nanos;
-        long jumpMillis = latest == null ? 0 : ownMillis - latest.millis - TimeUnit.NANOSECONDS.toMillis(ageNanos);
-        boolean jumped = (aheadMillis == 0 ? jumpMillis : Math.abs(jumpMillis)) > TOLERANCE_MILLIS;
-        if (jumped || (!asks && (!known || ageNanos > REPEAT_NANOS))) {
-            known &= !jumped;
-            asks = true;
-            latest = new Start(nowNanos, ownMillis);
-            inbox.wake();
-        }
-        return known ? Math.max(0, ownMillis - aheadMillis) : -1;
-    }
-
-    public boolean needsSurvey() {
-        return asks;
-    }
-
-    /** Returns the start of the survey that is needed, or null. */
-    @Nullable
-    Start openSurvey() {
-        return asks ? latest : null;
-    }
-
-    long aheadMillis() {
-        return aheadMillis;
+        return epochMillisFor(0, nowNanos);
     }
 
     /**
-     * Ends the survey with a result.
-     *
-     * @param differenceMillis how far the clock of this node is ahead of the voters that have answered
-     * @param proven how far it is ahead of a majority of all voters
+     * As {@link #epochMillis}, for a caller that only waits for a later time. The latest survey may be as old as the
+     * rest of that wait, so a distant timer causes few surveys.
      */
-    void surveyed(long differenceMillis, long proven) {
-        aheadMillis = differenceMillis > TOLERANCE_MILLIS ? differenceMillis : 0;
-        provenMillis = aheadMillis - proven <= TOLERANCE_MILLIS ? aheadMillis : Math.max(0, proven);
-        known = true;
-        asks = false;
+    long epochMillisFor(long dueMillis, long nowNanos) {
+        Reading reading = latest;
+        if (reading == null) {
+            ask();
+            return UNKNOWN;
+        }
+        long ownMillis = clock.epochMillis();
+        long ageMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - reading.nanos);
+        boolean jumped = Math.abs(ownMillis - reading.ownMillis - ageMillis) > TOLERANCE_MILLIS;
+        long millis = Math.max(0, ownMillis + reading.correctionMillis);
+        boolean isDistant = reading.uncertaintyMillis == 0 && dueMillis > millis + Math.max(ageMillis, VALID_MILLIS);
+        if (jumped || (ageMillis > VALID_MILLIS && !isDistant)) {
+            ask();
+            return UNKNOWN;
+        }
+        if (!isDistant && ageMillis > (reading.uncertaintyMillis > 0 ? REPEAT_IN_DOUBT_MILLIS : REPEAT_MILLIS)) {
+            ask();
+        }
+        return millis;
     }
 
-    void surveyFailed() {
-        asks = false;
+    /** Returns how much later than {@link #epochMillis} the time can be. */
+    public long uncertaintyMillis() {
+        Reading reading = latest;
+        return reading == null ? 0 : reading.uncertaintyMillis;
+    }
+
+    /** Completes a future with the result of the next survey. */
+    public void await(RequestFuture<Instant> future) {
+        synchronized (waiting) {
+            if (waiting.size() < MAX_WAITING) {
+                waiting.add(future);
+                ask();
+                return;
+            }
+        }
+        future.fail(RequestErrors.overloaded());
+    }
+
+    private void ask() {
+        if (!asks) {
+            asks = true;
+            inbox.wake();
+        }
+    }
+
+    boolean needsSurvey() {
+        return asks;
+    }
+
+    long correctionMillis() {
+        Reading reading = latest;
+        return reading == null ? 0 : reading.correctionMillis;
+    }
+
+    void surveyed(Reading reading) {
+        latest = reading;
+        Instant now = Instant.ofEpochMilli(Math.max(0, reading.ownMillis + reading.correctionMillis));
+        endSurvey().forEach(future -> future.succeed(now));
+    }
+
+    /** Fails the futures that wait, because the survey has no result or the node has stopped. */
+    public void fail(Supplier<RaftException> why) {
+        endSurvey().forEach(future -> future.fail(why.get()));
+    }
+
+    private List<RequestFuture<Instant>> endSurvey() {
+        synchronized (waiting) {
+            List<RequestFuture<Instant>> all = List.copyOf(waiting);
+            waiting.clear();
+            asks = false;
+            return all;
+        }
     }
 }

@@ -1,14 +1,13 @@
 package io.jangada.node.time;
 
 import io.jangada.api.Timers;
-import io.jangada.api.spi.Clock;
 import io.jangada.core.event.Event;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
 import java.util.concurrent.TimeUnit;
 
-/** The duty of a leader to append its time when a timer of the state machine is due. */
+/** The duty of a leader to append the {@link GroupTime} when a timer of the state machine is due. */
 public final class TimeEntries implements Duty {
     /** The least distance of two entries. It limits the load from dense timers, and from one that is never removed. */
     private static final long PAUSE_NANOS = 10_000_000;
@@ -17,7 +16,7 @@ public final class TimeEntries implements Duty {
     private static final long MAX_WAIT_MILLIS = 10_000;
 
     private final Applier<?> applier;
-    private final Clock clock;
+    private final GroupTime time;
 
     /** The term, the end of the log and the time after the latest attempt. */
     private long term;
@@ -25,9 +24,9 @@ public final class TimeEntries implements Duty {
     private long index;
     private long attemptNanos;
 
-    public TimeEntries(Applier<?> applier, Clock clock) {
+    public TimeEntries(Applier<?> applier, GroupTime time) {
         this.applier = applier;
-        this.clock = clock;
+        this.time = time;
     }
 
     @Override
@@ -37,8 +36,10 @@ public final class TimeEntries implements Duty {
             return NEVER;
         }
         long nowNanos = turn.nowNanos();
-        long nowMillis = clock.epochMillis();
-        if (dueMillis > nowMillis) {
+        long nowMillis = time.epochMillisFor(dueMillis, nowNanos);
+        if (nowMillis == GroupTime.UNKNOWN) {
+            return NEVER;
+        } else if (dueMillis > nowMillis) {
             return nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.min(dueMillis - nowMillis, MAX_WAIT_MILLIS));
         }
         boolean waits = term == turn.status().term()

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The replies show whether sessions are needed, because a class of the user may wrap the state machine of sessions.
  */
 final class SessionClients {
-    /** The clock stands still, so no session expires. */
+    /** The node replaces this value by the time of the group. */
     private static final long NOW_MILLIS = 0;
 
     private static final int SESSIONS = 3;

@@ -159,11 +159,6 @@ final class CarelessNode extends VirtualNode {
     }
 
     private void open(RaftNode<SessionReply<String>> started, SessionClock time) {
-        if (isBehind() && run.checks.acknowledged.isEmpty()) {
-            // The first right clock would end an earlier session of this member.
-            time.after(1_000_000_000, () -> open(started, time));
-            return;
-        }
         SessionOptions options =
                 SessionOptions.DEFAULT.withMaxInFlight(2).withWaiting(true).withAttemptTimeout(Duration.ofSeconds(1));
         Session.open(started, options, time).whenComplete((session, failure) -> {

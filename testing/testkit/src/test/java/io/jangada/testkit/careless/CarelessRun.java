@@ -85,7 +85,7 @@ final class CarelessRun {
         Stream.of(Mistake.values())
                 .filter(each -> random.chance(frequent.contains(each) ? 0.5 : 0.2))
                 .forEach(mistakes::add);
-        // A limit in docs/trust.md: one wrong clock.
+        // The group tolerates one wrong clock.
         if (!sessions || has(Mistake.MEMBER_CLOCK_AHEAD)) {
             mistakes.remove(Mistake.MEMBER_CLOCK_BEHIND);
         }

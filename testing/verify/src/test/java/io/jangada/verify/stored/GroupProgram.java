@@ -6,6 +6,7 @@ import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.MemberList;
 import io.jangada.RaftHost;
+import io.jangada.api.ForwardingStateMachine;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
@@ -119,7 +120,36 @@ final class GroupProgram implements Program {
     }
 
     private StateMachine<?> wrap(StateMachine<String> machine) {
-        return fixture.has("sessions") ? new SessionStateMachine<>(machine, ResultCodec.TEXT) : machine;
+        return fixture.has("sessions") ? new LastingSessions(machine) : machine;
+    }
+
+    /** Replaces the time that the node has written into a command by {@link #NOW}. */
+    private static final class LastingSessions extends ForwardingStateMachine<SessionReply<String>>
+            implements AutoCloseable {
+        private final SessionStateMachine<String> sessions;
+
+        LastingSessions(StateMachine<String> machine) {
+            this(new SessionStateMachine<>(machine, ResultCodec.TEXT));
+        }
+
+        private LastingSessions(SessionStateMachine<String> sessions) {
+            super(sessions);
+            this.sessions = sessions;
+        }
+
+        @Override
+        public SessionReply<String> apply(long index, long term, byte[] command) {
+            byte[] copy = command.clone();
+            SessionCommand.setClock(copy, NOW);
+            return sessions.apply(index, term, copy);
+        }
+
+        @Override
+        public void close() {
+            if (sessions.wrapped() instanceof RocksStateMachine<?> rocks) {
+                rocks.close();
+            }
+        }
     }
 
     @Override

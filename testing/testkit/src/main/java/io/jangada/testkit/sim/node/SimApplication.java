@@ -9,16 +9,16 @@ import io.jangada.testkit.sim.FaultPlan;
 import io.jangada.testkit.sim.Machine;
 import io.jangada.testkit.sim.SimProcess;
 import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.sim.state.ClockErrors;
 import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.testkit.sim.state.TimerState;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -41,8 +41,8 @@ public final class SimApplication {
     private final SimRestores restores;
     /** The latest process of each node. */
     private final Map<NodeId, ObservedProcess> processes = new TreeMap<>();
-    /** The times that nodes have read from their wall clocks while they led. */
-    private final Set<Long> leaderTimes = new HashSet<>();
+
+    private final ClockErrors clocks;
     /** The actions that can replace a request of a client. Frequent ones are in the list several times. */
     private final List<Consumer<ObservedProcess>> turns = new ArrayList<>();
 
@@ -65,11 +65,13 @@ public final class SimApplication {
         this.pipelines = new PipeliningClients(world, proposals, serials);
         this.sessions = new SimSessions(world, proposals, this::anyProcess);
         this.maintenance = new SimMaintenance(world);
+        this.clocks = new ClockErrors(world, () -> nodes.stream()
+                .anyMatch(node -> node.knownMembership().voters().size() == 1));
         FaultPlan plan = world.plan();
         addTurns(plan.has(Activity.SINGLE_COMMANDS), 4, proposals::proposeOne);
         addTurns(plan.has(Activity.PIPELINES), 12, pipelines::start);
         addTurns(plan.has(Activity.BARRIERS), 4, this::useJob);
-        addTurns(plan.has(Activity.TIMERS), 4, proposals::setTimer);
+        addTurns(plan.has(Activity.TIMERS), 4, this::useTime);
         addTurns(plan.has(Activity.SESSIONS), 8, process -> sessions.act());
         addTurns(plan.has(Activity.BATCHES) || plan.has(Activity.BARRIERS), 2, this::burst);
         addTurns(plan.has(Activity.LISTENERS), 3, process -> process.listeners().change(chance));
@@ -99,8 +101,8 @@ public final class SimApplication {
         NodeId id = machine.config().self();
         SimNode host =
                 nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
-        host.stateMachine().timers().expectTimes(leaderTimes);
-        SimProcess real = factory.start(machine.withClock(new ObservedClock(machine.clock())));
+        host.stateMachine().timers().expectTimes(clocks::latestMillis);
+        SimProcess real = factory.start(machine.withClock(new ObservedClock(id, machine.clock())));
         ObservedProcess process = new ObservedProcess(world, host, machine, real);
         SimComparisons.watch(process);
         process.onNewLeader = () -> ifSupported(stopped ? null : process, this::newLeader);
@@ -169,11 +171,26 @@ public final class SimApplication {
         ifSupported(processes.get(node.id()), pipelines::sendLarge);
     }
 
-    /** A clock that records its times. A node reads the wall clock only while it leads. */
+    private void useTime(ObservedProcess process) {
+        proposals.setTimer(process);
+        long startNanos = world.scheduler().now();
+        CompletableFuture<Instant> asked = process.client().groupTime();
+        process.expectEnd("groupTime", asked, null);
+        process.then(asked, (time, failure) -> {
+            long earliest = clocks.earliestMillis() - (world.scheduler().now() - startNanos) / 1_000_000;
+            if (time != null && (time.toEpochMilli() < earliest || time.toEpochMilli() > clocks.latestMillis())) {
+                process.report("TimerPromises", "has the time " + time.toEpochMilli() + ", which too few clocks show");
+            }
+        });
+    }
+
+    /** A clock that records its times. */
     private final class ObservedClock implements Clock {
+        private final NodeId id;
         private final Clock real;
 
-        ObservedClock(Clock real) {
+        ObservedClock(NodeId id, Clock real) {
+            this.id = id;
             this.real = real;
         }
 
@@ -185,7 +202,7 @@ public final class SimApplication {
         @Override
         public long epochMillis() {
             long epochMillis = real.epochMillis();
-            leaderTimes.add(epochMillis);
+            clocks.read(id, epochMillis);
             return epochMillis;
         }
     }
@@ -342,17 +359,15 @@ public final class SimApplication {
     public String reasonToWait() {
         return processes.values().stream()
                 .filter(process -> process.isAlive() && process.host().isRunning())
-                .map(SimApplication::reasonToWait)
+                .map(this::reasonToWait)
                 .filter(reason -> !reason.isEmpty())
                 .findFirst()
                 .orElse("");
     }
 
-    private static String reasonToWait(ObservedProcess process) {
+    private String reasonToWait(ObservedProcess process) {
         TimerState timers = process.state().timers();
-        if (process.host().leads()
-                && timers.isSupported()
-                && timers.nextMillis() <= process.machine().clock().epochMillis()) {
+        if (process.host().leads() && timers.isSupported() && timers.nextMillis() <= clocks.earliestMillis()) {
             return "leader " + process.id() + " has not fired the timer of " + timers.nextMillis() + " ms";
         }
         if (process.job != null && !process.job.reasonToWait().isEmpty()) {

@@ -11,18 +11,18 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
-import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * The timers of a {@link SimStateMachine}. Checks that each one fires at most once, not before its time, and at a time
- * that the clock of a leader has shown.
+ * that one fast clock has not caused.
  */
 public final class TimerState {
     private final NodeId node;
     private final SimWorld world;
     private Timers timers = new Timers();
     private BitSet fired = new BitSet();
-    private Set<Long> leaderTimes = Set.of();
+    private LongSupplier latestMillis = () -> Long.MAX_VALUE;
     private boolean supported;
 
     TimerState(NodeId node, SimWorld world) {
@@ -30,9 +30,9 @@ public final class TimerState {
         this.world = world;
     }
 
-    /** Sets the times that leaders have read from their clocks. The set grows during the simulation. */
-    public void expectTimes(Set<Long> epochMillis) {
-        leaderTimes = epochMillis;
+    /** Sets the source of the latest time that the group may have. */
+    public void expectTimes(LongSupplier latest) {
+        latestMillis = latest;
     }
 
     /** Returns whether the node asks for timers. A wrapper of the state machine may hide them. */
@@ -66,9 +66,8 @@ public final class TimerState {
 
     /** Fires the timers that are due. Returns a digest of their order. */
     long fire(long index, long epochMillis) {
-        // The set stays empty if a wrapper replaces the clocks.
-        if (!leaderTimes.isEmpty() && !leaderTimes.contains(epochMillis)) {
-            report("reaches the time " + epochMillis + ", which no leader's clock has shown", index);
+        if (epochMillis > latestMillis.getAsLong()) {
+            report("reaches the time " + epochMillis + ", but the latest is " + latestMillis.getAsLong(), index);
         }
         long[] digest = {0};
         timers.runDue(epochMillis, command -> {
