@@ -117,9 +117,15 @@ final class PeerSettings {
                 .withWhenDisowned(whenDisowned)
                 .withProtection(protection)
                 .withIncarnation(incarnation);
-        return requireNonNull(
+        Transport transport = requireNonNull(
                 factory.open(listen == null ? config : config.withAdvertised(reached)),
                 "The factory of transport() returned null");
+        if (protection.secret() != null && !protection.acceptsPlainText() && !transport.peersProveCredential()) {
+            transport.close();
+            throw new IllegalStateException("Cannot combine secret() with this transport(): it does not check its"
+                    + " peers. If it wraps a TcpTransport, forward peersProveCredential(). Otherwise remove secret()");
+        }
+        return transport;
     }
 
     private Transport openTcp(TransportConfig config) throws IOException {

@@ -147,7 +147,7 @@ public final class TcpTransport implements Transport {
     @Override
     public boolean peersProveCredential() {
         TlsEndpoint tls = context.tls();
-        return tls != null && tls.demandsCredential();
+        return tls != null && tls.demandsCredential(context.config().protection());
     }
 
     /** Returns a network thread for tasks that never block. It ends when this transport is closed. */

@@ -78,8 +78,9 @@ final class TlsEndpoint implements AutoCloseable {
         return settings.acceptsPlainText();
     }
 
-    boolean demandsCredential() {
-        return settings.verifiesPeers() && !acceptsPlainText();
+    /** Returns false for the secret of the user, which also a program for another group has. */
+    boolean demandsCredential(Protection protection) {
+        return (settings.verifiesPeers() || protection.secret() != null) && !acceptsPlainText();
     }
 
     byte[] run(BlockingExchange exchange, byte[] request) throws IOException {

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.Protection;
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.RaftHost;
@@ -262,12 +263,15 @@ final class SecretTest {
                 builder(0, peers.get(0)).secret(secret).insecure()::start,
                 builder(0, peers.get(0)).insecure().acceptPlainText()::start,
                 builder(0, peers.get(0)).secret(secret).network(new LocalNetwork())::start,
+                builder(0, peers.get(0))
+                        .secret(secret)
+                        .transport(config -> TcpTransport.start(config.withProtection(Protection.NONE)))::start,
                 client().secret(secret).insecure()::start,
                 Coordination.builder().alone().secret(secret)::start);
         assertThat(starts)
                 .allSatisfy(start -> assertThatThrownBy(start::call)
                         .isInstanceOf(IllegalStateException.class)
-                        .hasMessageContaining("Remove"));
+                        .hasMessageFindingMatch("[Rr]emove"));
     }
 
     @Test
