@@ -25,6 +25,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,6 +62,7 @@ final class UpgradeRun {
     private final List<String> violations = new ArrayList<>();
     private final List<Consumer<List<String>>> finalChecks = new ArrayList<>();
     private final TreeMap<Long, Releases.Announced> events = new TreeMap<>();
+    private final Map<SimulatedMember<?>, Set<Integer>> calls = new LinkedHashMap<>();
     private int lastOrder;
     private boolean upgraded;
     private boolean listenerFails;
@@ -213,6 +216,7 @@ final class UpgradeRun {
                     default -> new Second.Buy(order, Second.Speed.SLOW, null);
                 };
         CompletableFuture<?> result = member.execute(command);
+        calls.computeIfAbsent(member, any -> new HashSet<>()).add(order);
         member.process.after(
                 ObjectMember.OPTIONS.deadline().toNanos() + SECOND_NANOS,
                 () -> require(result.isDone(), order + " has not ended by its deadline"));
@@ -301,6 +305,9 @@ final class UpgradeRun {
             assertThat(((Second.Shop) copy.join())
                             .recent.stream().map(Second.Order::order).toList())
                     .isEqualTo(announced(true));
+            calls.values().forEach(own -> assertThat(ordersOf(lines).stream().filter(own::contains))
+                    .as("the commands of one member")
+                    .isSorted());
             finalChecks.forEach(check -> check.accept(lines));
             assertThat(member.object.machine.events.bytes()).as("the backlog").isZero();
         }

@@ -102,7 +102,8 @@ record NodeRequests<R>(
         } else if (reply instanceof SessionReply.Expired<R> expired) {
             return new FrameBody.SessionStatus(new SessionReply.Expired<>(expired.sessionId()));
         } else if (reply instanceof SessionReply.Refused<R> refused) {
-            return new FrameBody.Failure(FailureKind.OVERLOADED, refused.detail());
+            boolean isEarly = refused.reason() == SessionReply.Reason.OUT_OF_ORDER;
+            return new FrameBody.Failure(isEarly ? FailureKind.OUT_OF_ORDER : FailureKind.OVERLOADED, refused.detail());
         }
         // The command is stale. If its client still waits for it, another client has this id since a restore.
         return new FrameBody.SessionStatus(new SessionReply.Expired<>(session));

@@ -112,7 +112,7 @@ final class Router {
         route.link.request(group, message, timeoutNanos, reply -> {
             route.openRequests--;
             if (reply instanceof FrameBody.Failure failure) {
-                if (!failure.kind().isFinal()) {
+                if (!failure.kind().isFinal() && failure.kind() != FailureKind.OUT_OF_ORDER) {
                     long attemptNanos = client.options().attemptTimeout().toNanos();
                     route.avoidedUntilNanos = System.nanoTime() + AVOIDED_ATTEMPTS * attemptNanos;
                 }

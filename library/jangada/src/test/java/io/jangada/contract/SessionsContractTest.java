@@ -87,7 +87,7 @@ final class SessionsContractTest {
     }
 
     @Test
-    void aSessionOverSeveralNodesRepeatsLostAnswersAndKeepsTheOrderWithOneInFlight() throws Exception {
+    void aSessionOverSeveralNodesRepeatsLostAnswersAndKeepsTheOrder() throws Exception {
         List<RaftNode<SessionReply<String>>> all =
                 nodes.trio(id -> withSessions()).all();
         AtomicInteger turn = new AtomicInteger();
@@ -99,9 +99,8 @@ final class SessionsContractTest {
                             ? CompletableFuture.completedFuture(reply)
                             : CompletableFuture.failedFuture(new OutcomeUnknownException("the answer is lost")));
         };
-        SessionOptions inOrder = PATIENT_SESSION.withMaxInFlight(1).withWaiting(true);
         try (Session<String> session =
-                Session.open(losesAnswers, inOrder, SessionClock.system()).get()) {
+                Session.open(losesAnswers, PATIENT_SESSION, SessionClock.system()).get()) {
             var results = Stream.of("a", "b", "c")
                     .map(word -> session.submit(bytes(word)))
                     .toList();

@@ -37,6 +37,7 @@ import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.node.compare.ReplicaChecks;
+import io.jangada.node.compare.SessionUpgrade;
 import io.jangada.node.compare.VersionSurvey;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.duty.Duties;
@@ -120,6 +121,7 @@ final class NodeWiring<R extends @Nullable Object> {
                         .receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY)
                         .receiving(Effects.ReadChunk.class, SnapshotMeta.class),
                 versions.receiving(VERSION_QUERY, VERSION),
+                when(applier.sessions()::needsUpgrade, () -> new SessionUpgrade(applier, releases)),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
                 when(time::needsSurvey, () -> new ClockSurvey(time, workers.clock(), firstId))
                         .receiving(CLOCK_QUERY, CLOCK),

@@ -14,7 +14,6 @@ import io.jangada.api.error.SessionExpiredException;
 import io.jangada.api.internal.GroupErrors;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends session commands, and repeats each one until it has a reply or its deadline has passed. The session table on
- * the nodes makes these repetitions safe.
+ * the nodes makes these repetitions safe. Numbered commands reach the proposer in their {@link SendOrder}.
  *
  * <p>Thread-safe. Calls the {@link Proposer}, the clock and all callbacks without holding its lock.
  */
@@ -39,6 +38,9 @@ final class CommandSender<R> {
     /** The shortest useful attempt. A shorter one would time out before the node can report its outcome. */
     private static final long MIN_ATTEMPT_NANOS = 50_000_000;
 
+    /** The time for which a command that a full disk rejects may delay later ones, which may free space. */
+    private static final long FULL_DISK_NANOS = 1_000_000_000;
+
     /** The group that exceptions name; null unless the only node runs on a host. */
     final @Nullable GroupId group;
 
@@ -49,6 +51,13 @@ final class CommandSender<R> {
 
     private final Object lock = new Object();
     private final Set<PendingCommand<R>> pending = new LinkedHashSet<>();
+    private final SendOrder<R> order;
+
+    /** True while a thread runs {@link #sendNumbered}. */
+    private boolean sending;
+
+    /** The latest failure of the oldest command, if it had no effect and no command has had a reply since. */
+    private @Nullable RaftException obstacle;
 
     /** The times of all running timers. A new one starts only if it is the earliest, so there are few. */
     private final TreeSet<Long> timers = new TreeSet<>((one, other) -> Long.signum(one - other));
@@ -70,50 +79,118 @@ final class CommandSender<R> {
                 proposer instanceof NodeProposer<R> local ? local.node().group().orElse(null) : null;
         this.options = requireNonNull(options, "options");
         this.clock = requireNonNull(clock, "clock");
+        this.order = new SendOrder<>(options.maxInFlight());
     }
 
+    /** Sends a command that manages the session. It waits for no other one. */
     void start(PendingCommand<R> command) {
-        start(command, options.deadline());
-    }
-
-    void start(PendingCommand<R> command, Duration deadline) {
         long now = clock.nanoTime();
         Runnable attempt;
         synchronized (lock) {
-            command.startedNanos = now;
-            command.deadlineNanos = now + deadline.toNanos();
-            pending.add(command);
+            admit(command, now, options.deadline());
             attempt = nextAttempt(command, now);
         }
         attempt.run();
     }
 
-    /** Keeps a command unsent until {@link #resume}. It fails at its deadline, or at the end of the session. */
+    /** Sends a command that has a {@link #number}, after the earlier ones. */
+    void start(PendingCommand<R> command, Duration deadline) {
+        long now = clock.nanoTime();
+        synchronized (lock) {
+            admit(command, now, deadline);
+        }
+        sendNumbered();
+        wakeAt(now + deadline.toNanos());
+    }
+
+    /** Keeps a command unsent until it has a {@link #number}. It fails at its deadline, or with the session. */
     void hold(PendingCommand<R> command, Duration deadline) {
         long now = clock.nanoTime();
         synchronized (lock) {
-            command.startedNanos = now;
-            command.deadlineNanos = now + deadline.toNanos();
-            command.dueNanos = command.deadlineNanos;
-            command.waitsForRetry = true;
-            command.lastFailure = new OverloadedException("The command has waited for earlier ones until its deadline."
-                    + " Send fewer commands, or raise maxInFlight or the deadline");
-            pending.add(command);
+            admit(command, now, deadline);
+            command.lastFailure = waitedTooLong();
         }
         wakeAt(now + deadline.toNanos());
     }
 
-    void resume(PendingCommand<R> command) {
-        long now = clock.nanoTime();
-        Runnable next = () -> {};
+    private void admit(PendingCommand<R> command, long now, Duration deadline) {
+        command.startedNanos = now;
+        command.deadlineNanos = now + deadline.toNanos();
+        command.dueNanos = command.deadlineNanos;
+        command.waitsForRetry = true;
+        pending.add(command);
+    }
+
+    private static RaftException waitedTooLong() {
+        return new OverloadedException("The command has waited for earlier ones until its deadline."
+                + " Send fewer commands, or raise maxInFlight or the deadline");
+    }
+
+    /** Gives a command the next sequence number. Runs no other code, so the caller may hold a lock. */
+    void number(PendingCommand<R> command, long sequence) {
         synchronized (lock) {
-            if (!command.ended && command.deadlineNanos - now >= MIN_ATTEMPT_NANOS) {
-                next = nextAttempt(command, now);
-            } else if (pending.remove(command)) {
-                next = failure(command);
+            command.sequence = sequence;
+            if (command.ended) {
+                order.remove(command, false);
+            } else {
+                order.add(command);
             }
         }
-        next.run();
+    }
+
+    /** Removes a numbered command that will not be started. */
+    void withdraw(PendingCommand<R> command) {
+        synchronized (lock) {
+            end(command, false);
+        }
+    }
+
+    /**
+     * Sends the numbered commands that can be sent. One thread does so at a time, which keeps their order, and keeps
+     * commands that end at once from overflowing the stack.
+     */
+    void sendNumbered() {
+        synchronized (lock) {
+            if (sending || !order.hasUnsent()) {
+                return;
+            }
+            sending = true;
+        }
+        try {
+            for (Runnable action = nextNumbered(); action != null; action = nextNumbered()) {
+                action.run();
+            }
+        } catch (RuntimeException | Error e) {
+            synchronized (lock) {
+                sending = false;
+            }
+            throw e;
+        }
+    }
+
+    private @Nullable Runnable nextNumbered() {
+        long now = clock.nanoTime();
+        synchronized (lock) {
+            PendingCommand<R> command = order.sendable();
+            if (command == null) {
+                sending = false;
+                return null;
+            }
+            long usefulNanos = Math.min(MIN_ATTEMPT_NANOS, (command.deadlineNanos - command.startedNanos) / 2);
+            if (command.deadlineNanos - now < usefulNanos) {
+                return failure(command);
+            }
+            order.sent(command);
+            return nextAttempt(command, now);
+        }
+    }
+
+    private void end(PendingCommand<R> command, boolean hasReply) {
+        command.ended = true;
+        pending.remove(command);
+        if (command.sequence != 0) {
+            order.remove(command, hasReply);
+        }
     }
 
     /** Returns a future that, like those of the node, rejects a wait on the thread that applies commands. */
@@ -126,10 +203,8 @@ final class CommandSender<R> {
         List<Runnable> failures = new ArrayList<>();
         synchronized (lock) {
             endReason = why;
-            for (Iterator<PendingCommand<R>> all = pending.iterator(); all.hasNext(); ) {
-                PendingCommand<R> command = all.next();
+            for (PendingCommand<R> command : List.copyOf(pending)) {
                 if (command.waitsForRetry) {
-                    all.remove();
                     failures.add(failure(command));
                 }
             }
@@ -146,6 +221,7 @@ final class CommandSender<R> {
     private Runnable nextAttempt(PendingCommand<R> command, long now) {
         long due = earlier(now + options.attemptTimeout().toNanos(), command.deadlineNanos);
         command.waitsForRetry = false;
+        command.pauses = false;
         command.dueNanos = due;
         command.attempts++;
         int attempt = command.attempts;
@@ -187,11 +263,12 @@ final class CommandSender<R> {
             if (command.ended) {
                 return;
             }
-            command.ended = true;
-            pending.remove(command);
+            end(command, true);
+            obstacle = null;
             earlierEffect = command.mayHaveEffect;
         }
         command.replied(reply, earlierEffect);
+        sendNumbered();
     }
 
     private void failed(PendingCommand<R> command, int attempt, Throwable failure) {
@@ -204,21 +281,50 @@ final class CommandSender<R> {
                 return;
             }
             command.mayHaveEffect |= !hadNoEffect;
-            if (attempt != command.attempts) {
-                return; // This attempt had timed out, and the next one is in progress.
+            if (attempt != command.attempts || command.waitsForRetry) {
+                return; // This attempt had timed out.
             }
             command.lastFailure = why;
-            long retryNanos = clock.nanoTime() + pauseNanos(command);
-            if (endReason == null && isRetryable(why) && command.deadlineNanos - retryNanos >= MIN_ATTEMPT_NANOS) {
-                command.waitsForRetry = true;
-                command.dueNanos = retryNanos;
-                next = () -> wakeAt(retryNanos);
-            } else {
-                pending.remove(command);
-                next = failure(command);
-            }
+            next = endReason == null && isRetryable(why) ? retry(command, why) : failure(command);
         }
         next.run();
+        sendNumbered();
+    }
+
+    /** Schedules another attempt. Only the oldest command pauses, so the session has one backoff. */
+    private Runnable retry(PendingCommand<R> command, Throwable why) {
+        long now = clock.nanoTime();
+        boolean wasOldest = command.sequence == 0 || command.sequence == command.acknowledged + 1;
+        if (wasOldest) {
+            command.ownFailures++;
+        }
+        if (wasOldest && command.sequence != 0) {
+            obstacle = why instanceof RaftException known && known.hadNoEffect() ? known : null;
+        }
+        long retryNanos = wasOldest ? now + pauseNanos(command) : now;
+        boolean blocksOthers = why instanceof OverloadedException overloaded
+                && overloaded.limit() == OverloadedException.Limit.SPACE
+                && command.later != null
+                && now - command.startedNanos >= FULL_DISK_NANOS;
+        if (blocksOthers || command.deadlineNanos - retryNanos < MIN_ATTEMPT_NANOS) {
+            return failure(command);
+        }
+        awaitRetry(command);
+        if (!wasOldest) {
+            return () -> {};
+        }
+        command.pauses = true;
+        command.dueNanos = retryNanos;
+        return () -> wakeAt(retryNanos);
+    }
+
+    private void awaitRetry(PendingCommand<R> command) {
+        if (!command.waitsForRetry && command.sequence != 0) {
+            order.needsRetry(command);
+        }
+        command.waitsForRetry = true;
+        command.pauses = false;
+        command.dueNanos = command.deadlineNanos;
     }
 
     private boolean isRetryable(Throwable why) {
@@ -231,12 +337,12 @@ final class CommandSender<R> {
 
     /**
      * Returns the pause before the next attempt. It doubles with each failure. A pseudo-random part of up to a half is
-     * subtracted, so that commands that failed together are not repeated together.
+     * subtracted, so that sessions that failed together are not repeated together.
      */
     private long pauseNanos(PendingCommand<R> command) {
         long longest = options.maxBackoff().toNanos();
         long pause = options.minBackoff().toNanos();
-        for (int failures = 1; failures < command.attempts && pause < longest; failures++) {
+        for (int failures = 1; failures < command.ownFailures && pause < longest; failures++) {
             pause *= 2;
         }
         pause = Math.min(pause, longest);
@@ -246,7 +352,7 @@ final class CommandSender<R> {
 
     /** Returns the action that reports the failure. The caller runs it after it has released the lock. */
     private Runnable failure(PendingCommand<R> command) {
-        command.ended = true;
+        end(command, false);
         RaftException why = GroupErrors.named(group, finalException(command));
         return () -> command.failed(why);
     }
@@ -254,6 +360,9 @@ final class CommandSender<R> {
     private RaftException finalException(PendingCommand<R> command) {
         if (endReason != null) {
             return new SessionExpiredException(endReason, !command.mayHaveEffect);
+        }
+        if (command.attempts == 0 && command.lastFailure == null) {
+            return obstacle == null ? waitedTooLong() : obstacle;
         }
         if (!command.mayHaveEffect && command.lastFailure instanceof RaftException known) {
             return known;
@@ -273,20 +382,18 @@ final class CommandSender<R> {
         List<Runnable> actions = new ArrayList<>();
         synchronized (lock) {
             timers.remove(atNanos);
-            for (Iterator<PendingCommand<R>> all = pending.iterator(); all.hasNext(); ) {
-                PendingCommand<R> command = all.next();
-                if (command.dueNanos - now > 0) {
-                    continue;
-                }
+            for (PendingCommand<R> command : dueAt(now)) {
                 // An attempt without a reply can still arrive and take effect.
                 command.mayHaveEffect |= !command.waitsForRetry;
                 if (endReason != null || now - command.deadlineNanos >= 0) {
-                    all.remove();
                     actions.add(failure(command));
-                } else {
+                } else if (command.sequence == 0) {
                     actions.add(nextAttempt(command, now));
+                } else {
+                    awaitRetry(command);
                 }
             }
+            actions.add(this::sendNumbered);
             // The remaining commands started no timer, because this one was earlier.
             pending.stream()
                     .mapToLong(command -> command.dueNanos)
@@ -294,6 +401,10 @@ final class CommandSender<R> {
                     .ifPresent(due -> actions.add(() -> wakeAt(due)));
         }
         actions.forEach(Runnable::run);
+    }
+
+    private List<PendingCommand<R>> dueAt(long now) {
+        return pending.stream().filter(command -> command.dueNanos - now <= 0).toList();
     }
 
     private void wakeAt(long dueNanos) {

@@ -11,12 +11,35 @@ abstract class PendingCommand<R> {
     long startedNanos;
     long deadlineNanos;
 
-    /** The time of the next action: of the next attempt if {@link #waitsForRetry}, else the timeout of this attempt. */
+    /** The time of the next action: the timeout of this attempt, the end of the pause, or else the deadline. */
     long dueNanos;
 
+    /** True if the command has started, and has no attempt in progress. */
     boolean waitsForRetry;
+
+    /** True during the backoff. */
+    boolean pauses;
+
     boolean ended;
     int attempts;
+
+    /** The failed attempts that no earlier command explains. They determine the backoff. */
+    int ownFailures;
+
+    /** The number in the session; 0 for a command that manages the session, or that waits for a number. */
+    long sequence;
+
+    /** The number before the oldest command without a reply, at the latest attempt. */
+    long acknowledged;
+
+    /** The round of {@link SendOrder} at the latest attempt. */
+    long round = -1;
+
+    @Nullable
+    PendingCommand<R> earlier;
+
+    @Nullable
+    PendingCommand<R> later;
 
     /** True if an attempt may have taken effect, or may still do so. */
     boolean mayHaveEffect;

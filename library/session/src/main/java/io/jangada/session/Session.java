@@ -9,8 +9,8 @@ import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SessionExpiredException;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.internal.RequestMemory;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -31,11 +31,12 @@ import org.jspecify.annotations.Nullable;
  * {@link SessionStateMachine}.
  *
  * <ul>
- *   <li><strong>Order</strong>: a repeated command can take effect after later ones. To keep the order, set
- *       {@link SessionOptions#maxInFlight} to 1.
+ *   <li><strong>Order</strong>: if one call of {@link #submit} returns before another one begins, its command never
+ *       takes effect after the other one, even if it fails or its outcome is unknown. A failed command does not stop
+ *       the later ones. This holds as soon as no member runs release 0.7.0.
  *   <li><strong>Errors</strong>: a future fails with a {@link RaftException}. After an {@link OutcomeUnknownException},
- *       the command can still take effect. Its effect is final when another command of this session succeeds that was
- *       submitted after this one and all earlier ones had ended: it then took place or never will.
+ *       the command can still take effect. Its effect is final when a later command of this session succeeds: it then
+ *       took place or never will.
  *   <li><strong>Lifetime</strong>: the session sends keep-alives while the process runs. If none arrives for
  *       {@link SessionLimits#timeToLiveMillis}, the session expires, and commands fail with a
  *       {@link SessionExpiredException}. Open another session then.
@@ -49,7 +50,10 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     /** The parts of a first sequence number. The time repeats after 199 days. */
     private static final int TIME_BITS = 34;
 
-    private static final int RANDOM_BITS = 28;
+    private static final int RANDOM_BITS = 27;
+
+    /** The position of the sequence number in a command. The acknowledged number follows it. */
+    private static final int SEQUENCE_OFFSET = 18;
 
     /** Two consecutive keep-alives can be lost before the session expires. */
     private static final int KEEP_ALIVES_PER_TIME_TO_LIVE = 3;
@@ -67,7 +71,6 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     private final Set<Long> unanswered = new LinkedHashSet<>();
 
     private final Set<Submission> waiting = new LinkedHashSet<>();
-    private boolean startsWaiting;
     private long nextSequence;
 
     /**
@@ -104,7 +107,8 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
         // The seed comes from the clock, so that a simulation repeats.
         long seed = new SplittableRandom(clock.epochMillis()).nextLong() + clock.nanoTime();
         long age = -clock.epochMillis() & ((1L << TIME_BITS) - 1);
-        return (age << RANDOM_BITS) + new SplittableRandom(seed).nextLong(1, 1L << RANDOM_BITS);
+        long random = new SplittableRandom(seed).nextLong(1, 1L << RANDOM_BITS);
+        return SessionCommand.FIRST_ORDERED_SEQUENCE + (age << RANDOM_BITS) + random;
     }
 
     /**
@@ -202,7 +206,9 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
             // Another clock can drop its timers. The command would then never end, and keep the shared memory.
             boolean counts = waits || SharedTimer.CLOCK.getClass().isInstance(clock);
             submission = new Submission(counts ? RequestMemory.costOf(command.length, waits) : 0);
-            submission.unsent = waits ? command.clone() : null;
+            if (waits) {
+                submission.encode(command);
+            }
             if (!memory.reserve(submission.reservedBytes)) {
                 return rejected(memory.rejection());
             }
@@ -216,7 +222,8 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
         try {
             submission.encode(command);
         } catch (Throwable e) {
-            ended(submission); // The command was not sent, so no reply will come.
+            sender.withdraw(submission); // The command was not sent, so no reply will come.
+            ended(submission);
             throw e;
         }
         sender.start(submission, deadline);
@@ -228,7 +235,7 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     }
 
     private void number(Submission submission) {
-        submission.sequence = nextSequence++;
+        sender.number(submission, nextSequence++);
         unanswered.add(submission.sequence);
     }
 
@@ -240,20 +247,6 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
 
     private boolean isIdle() {
         return unanswered.isEmpty() && waiting.isEmpty();
-    }
-
-    /** Returns the next waiting command that can be sent, or null. */
-    private @Nullable Submission nextWaiting() {
-        synchronized (lock) {
-            startsWaiting = !waiting.isEmpty() && hasRoom();
-            if (!startsWaiting) {
-                return null;
-            }
-            Submission next = waiting.iterator().next();
-            waiting.remove(next);
-            number(next);
-            return next;
-        }
     }
 
     /**
@@ -278,20 +271,19 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     private void ended(Submission submission) {
         memory.release(submission.reservedBytes);
         boolean last;
-        boolean starts;
         synchronized (lock) {
             unanswered.remove(submission.sequence);
             if (submission.sequence == 0) {
                 waiting.remove(submission);
             }
             last = closed && endReason == null && isIdle();
-            // One loop starts them, because commands that fail at once would otherwise overflow the stack.
-            starts = !waiting.isEmpty() && !startsWaiting;
-            startsWaiting |= starts;
+            while (!waiting.isEmpty() && hasRoom()) {
+                Submission next = waiting.iterator().next();
+                waiting.remove(next);
+                number(next);
+            }
         }
-        for (Submission next = starts ? nextWaiting() : null; next != null; next = nextWaiting()) {
-            sender.resume(next);
-        }
+        sender.sendNumbered();
         if (last) {
             sender.start(new Closing());
         }
@@ -411,9 +403,6 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     private final class Submission extends PendingCommand<R> {
         final CompletableFuture<R> result = sender.newFuture();
         private final long reservedBytes;
-        private long sequence;
-        /** The payload of a command that waits for its sequence number. */
-        private volatile byte @Nullable [] unsent;
         /** The bytes of the last attempt. The node may keep this array in its log, so never write to it. */
         private volatile byte[] bytes = {};
 
@@ -423,24 +412,19 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
             this.reservedBytes = reservedBytes;
         }
 
-        /** Copies the payload into the bytes to send, because the caller may modify its array later. */
+        /** Copies the payload, because the caller may modify its array later. {@link #encoded} fills in the header. */
         private void encode(byte[] payload) {
-            // A late reply may have ended this command. The bytes are then useless, but must still be valid.
-            long acknowledged = Math.min(acknowledged(), sequence - 1);
-            ahead = sequence - acknowledged;
-            bytes = SessionCommand.of(id, sequence, acknowledged, clock.epochMillis(), payload);
+            bytes = SessionCommand.of(id, 1, 0, 0, payload);
         }
 
         @Override
         byte[] encoded() {
-            byte[] payload = unsent;
-            if (payload != null) {
-                encode(payload);
-                unsent = null;
-            } else if (attempts > 1) {
-                encode(Arrays.copyOfRange(bytes, SessionCommand.EXECUTE_HEADER_BYTES, bytes.length));
-            }
-            return bytes;
+            byte[] next = attempts > 1 ? bytes.clone() : bytes;
+            SessionCommand.setClock(next, clock.epochMillis());
+            ByteBuffer.wrap(next).position(SEQUENCE_OFFSET).putLong(sequence).putLong(acknowledged);
+            ahead = sequence - acknowledged;
+            bytes = next;
+            return next;
         }
 
         @Override

@@ -42,6 +42,12 @@ public sealed interface SessionCommand {
     /** The number of bytes before the payload of {@link Execute}. */
     int EXECUTE_HEADER_BYTES = SessionFormat.EXECUTE_HEADER_BYTES;
 
+    /**
+     * The lowest sequence number that asks for order, 2<sup>62</sup>. The group executes such a command only if the one
+     * with the previous number was executed or is acknowledged.
+     */
+    long FIRST_ORDERED_SEQUENCE = 1L << 62;
+
     /** Returns the client's clock when it sent the command, in milliseconds since 1970. */
     long nowMillis();
 

@@ -5,9 +5,8 @@ import java.time.Duration;
 /**
  * The options of a {@link Session}. All times are greater than 0 and at most one day.
  *
- * @param maxInFlight the number of commands in progress, from 1 to 65,536. Others fail or wait. With 1, commands take
- *     effect in the order of the calls. Choose a value well below {@link SessionLimits#maxResultsPerSession}: otherwise
- *     commands wait while the oldest one has no reply
+ * @param maxInFlight the number of commands in progress, from 1 to 65,536. Others fail or wait. Choose a value well
+ *     below {@link SessionLimits#maxResultsPerSession}: otherwise commands wait while the oldest one has no reply
  * @param deadline the time after which a command fails
  * @param attemptTimeout the time to wait for the reply to one attempt. Choose a little more than the request timeout of
  *     the node (5 seconds by default), so that the node can report the outcome

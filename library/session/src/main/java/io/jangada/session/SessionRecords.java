@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * <pre>
  *   key            size  value
- *   table             1  version, 1
+ *   table             1  version: 2 if the table keeps the order of commands, otherwise 1
  *                     8  index of the commit
  *                    24  initial limits of the group (encoded as in {@link SessionCommand})
  *                    24  current limits
@@ -28,7 +28,6 @@ import java.util.Set;
  */
 final class SessionRecords {
     static final String TABLE_KEY = "table";
-    static final byte VERSION = 1;
     static final int TABLE_BYTES = 1 + 2 * Long.BYTES + 2 * LimitsCodec.BYTES;
     static final int SESSION_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
@@ -83,7 +82,7 @@ final class SessionRecords {
                     .putLong(each.getValue().acknowledged());
             write(sessionKey(each.getKey()), session.array());
         }
-        ByteBuffer head = ByteBuffer.allocate(TABLE_BYTES).put(VERSION).putLong(index);
+        ByteBuffer head = ByteBuffer.allocate(TABLE_BYTES).put(table.version()).putLong(index);
         LimitsCodec.put(initialLimits, head);
         LimitsCodec.put(table.limits(), head);
         write(TABLE_KEY, head.putLong(table.logTimeMillis()).array());

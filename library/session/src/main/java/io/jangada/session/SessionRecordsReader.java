@@ -46,9 +46,10 @@ final class SessionRecordsReader {
         if (bytes == null) {
             throw noTable(lastApplied);
         }
-        if (bytes.length > 0 && bytes[0] != SessionRecords.VERSION) {
+        if (bytes.length > 0 && (bytes[0] < SessionTable.FIRST_VERSION || bytes[0] > SessionTable.ORDERED_VERSION)) {
             throw new SessionFormatException("The stored session table has version " + bytes[0]
-                    + ", but this program knows only version " + SessionRecords.VERSION + ". Update the program");
+                    + ", but this program knows only versions up to " + SessionTable.ORDERED_VERSION
+                    + ". Update the program");
         }
         ByteBuffer head = value(SessionRecords.TABLE_KEY, bytes, SessionRecords.TABLE_BYTES)
                 .position(1);
@@ -62,6 +63,7 @@ final class SessionRecordsReader {
         }
         SessionSnapshotReader.requireSameStart(LimitsCodec.get(head), initialLimits);
         SessionTable table = new SessionTable(LimitsCodec.get(head), head.getLong());
+        table.keepsOrder = bytes[0] == SessionTable.ORDERED_VERSION;
         if (table.logTimeMillis() < 0 || table.logTimeMillis() > SessionCommand.MAX_NOW_MILLIS) {
             throw inconsistent("has the log time " + table.logTimeMillis());
         }

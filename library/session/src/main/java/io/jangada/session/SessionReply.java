@@ -65,7 +65,9 @@ public sealed interface SessionReply<R extends @Nullable Object> {
         /** The results exceed {@link SessionLimits#maxResultBytes}. Retry after clients have acknowledged results. */
         TOO_MANY_RESULT_BYTES,
         /** The bytes are not a session command, or have an unknown version. A retry fails again. */
-        MALFORMED;
+        MALFORMED,
+        /** The previous command of the session was neither executed nor acknowledged. Retry after that one. */
+        OUT_OF_ORDER;
 
         /** Returns whether the same command can succeed later. */
         public boolean passes() {

@@ -19,7 +19,7 @@ import java.util.List;
  * <pre>
  *   offset  size  field
  *        0     4  magic, "JSES"
- *        4     1  version, 1
+ *        4     1  version: 2 if the table keeps the order of commands, otherwise 1
  *        5    24  initial limits of the group (encoded as in {@link SessionCommand})
  *       29    24  current limits
  *       53     8  log time in milliseconds
@@ -43,11 +43,11 @@ import java.util.List;
  */
 final class SessionSnapshot implements StateSnapshot {
     static final int MAGIC = SessionFormat.TABLE_MAGIC;
-    static final byte VERSION = 1;
     static final String TABLE_FILE = "jangada-sessions";
 
     private static final int BUFFER_BYTES = 1 << 16;
 
+    private final byte version;
     private final SessionLimits initialLimits;
     private final SessionLimits limits;
     private final long logTimeMillis;
@@ -58,6 +58,7 @@ final class SessionSnapshot implements StateSnapshot {
     SessionSnapshot(SessionLimits initialLimits, SessionTable table, StateSnapshot inner, boolean permitsFiles) {
         this.permitsFiles = permitsFiles;
         this.initialLimits = initialLimits;
+        this.version = table.version();
         this.limits = table.limits();
         this.logTimeMillis = table.logTimeMillis();
         this.sessions = table.copy();
@@ -98,7 +99,7 @@ final class SessionSnapshot implements StateSnapshot {
     private void writeTable(OutputStream out) throws IOException {
         DataOutputStream data = new DataOutputStream(new BufferedOutputStream(out, BUFFER_BYTES));
         data.writeInt(MAGIC);
-        data.writeByte(VERSION);
+        data.writeByte(version);
         data.write(bytes(initialLimits));
         data.write(bytes(limits));
         data.writeLong(logTimeMillis);

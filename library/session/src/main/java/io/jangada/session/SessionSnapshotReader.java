@@ -39,14 +39,15 @@ final class SessionSnapshotReader {
             throw new SessionFormatException(NO_TABLE);
         }
         byte version = in.readByte();
-        if (version != SessionSnapshot.VERSION) {
+        if (version < SessionTable.FIRST_VERSION || version > SessionTable.ORDERED_VERSION) {
             throw new SessionFormatException("The session table in the snapshot has version " + version
-                    + ", but this program knows only version " + SessionSnapshot.VERSION);
+                    + ", but this program knows only versions up to " + SessionTable.ORDERED_VERSION);
         }
         requireSameStart(limits(), initialLimits);
         SessionLimits limits = limits();
         long logTimeMillis = between("log time", in.readLong(), 0, SessionCommand.MAX_NOW_MILLIS);
         SessionTable table = new SessionTable(limits, logTimeMillis);
+        table.keepsOrder = version == SessionTable.ORDERED_VERSION;
         long count = between("number of sessions", in.readInt(), 0, Integer.MAX_VALUE);
         long lastUsedMillis = 0;
         for (long read = 0; read < count; read++) {

@@ -105,6 +105,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
     @Override
     public long lastApplied() {
         announce();
+        agreeOnOrder();
         return durable == null ? 0 : durable.lastApplied();
     }
 
@@ -146,9 +147,14 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
 
     @Override
     public SessionReply<R> apply(long index, long term, byte[] command) {
+        agreeOnOrder();
         SessionReply<R> reply = decodeAndApply(index, term, command);
         announce();
         return reply;
+    }
+
+    private void agreeOnOrder() {
+        table.keepsOrder = SessionListener.Current.get().agreeOnOrder(table.keepsOrder);
     }
 
     private void announce() {
@@ -232,7 +238,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
     }
 
     /**
-     * Returns a rejection if a limit is reached.
+     * Returns a rejection if a limit is reached, or if the command would overtake an earlier one.
      *
      * <p>The oldest command without a reply is always within {@code maxResultsPerSession}. If the session has stored
      * results, {@code maxResultBytes} does not apply to that command either, because the client can acknowledge these
@@ -249,6 +255,15 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
                             + limits.maxResultsPerSession()
                             + ". Acknowledge results, or have fewer commands in progress"
                             + " (SessionOptions.maxInFlight)"));
+        }
+        if (table.keepsOrder
+                && command.sequence() >= SessionCommand.FIRST_ORDERED_SEQUENCE
+                && ahead > 1
+                && session.find(command.sequence() - 1) < 0) {
+            return Optional.of(new SessionReply.Refused<>(
+                    SessionReply.Reason.OUT_OF_ORDER,
+                    "The previous command of session " + command.sessionId() + " has not been executed, so this one"
+                            + " had no effect. Repeat it after the previous one"));
         }
         boolean releasesOthers = ahead == 1 && session.count() > 0;
         if (table.resultBytes() >= limits.maxResultBytes() && !releasesOthers) {
@@ -294,6 +309,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
 
     @Override
     public void batchApplied(long index, long term) {
+        agreeOnOrder();
         SessionRecords batch = changes;
         if (durable == null || batch == null) {
             inner.batchApplied(index, term);
@@ -322,6 +338,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
 
     @Override
     public Optional<StateSnapshot> snapshot() {
+        agreeOnOrder();
         return inner.snapshot()
                 .map(state -> new SessionSnapshot(
                         initialLimits, table, state, durable != null || state instanceof FolderState));
@@ -387,6 +404,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
     private void replaceTable(SessionTable restored) {
         table = restored;
         changes = durable == null ? null : restored.recordChanges();
+        agreeOnOrder();
         announce();
     }
 

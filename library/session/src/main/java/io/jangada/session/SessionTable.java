@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
  * changes only with commands. Each use moves a session to the end, so the next one to expire is always the first.
  */
 final class SessionTable {
+    static final byte FIRST_VERSION = 1;
+    static final byte ORDERED_VERSION = 2;
+
     private final LinkedHashMap<Long, SessionState> sessions = new LinkedHashMap<>(16, 0.75f, true);
     private SessionLimits limits;
     private long logTimeMillis;
     private long resultBytes;
+
+    /** Whether {@link SessionCommand#FIRST_ORDERED_SEQUENCE} applies. Release 0.7.0 cannot read such a table. */
+    boolean keepsOrder;
 
     /** The changes since the previous commit; null if the table is only in memory. */
     private @Nullable SessionRecords changes;
@@ -31,6 +37,11 @@ final class SessionTable {
     SessionRecords recordChanges() {
         changes = new SessionRecords();
         return changes;
+    }
+
+    /** Returns the version of the encodings of this table. They differ only in {@link #keepsOrder}. */
+    byte version() {
+        return keepsOrder ? ORDERED_VERSION : FIRST_VERSION;
     }
 
     SessionLimits limits() {

@@ -286,7 +286,7 @@ class DurableSessionsTest {
         assertRejected(2, records -> records.put("r-1-1", line("")), "an acknowledged result");
         assertRejected(2, records -> records.put("s-1", line("")), "0 bytes instead of 28");
         assertRejected(2, records -> records.put("s-ffffffffffffffff", line("")), "unknown key");
-        assertRejected(2, records -> records.put("table", new byte[] {2}), "version 2");
+        assertRejected(2, records -> records.put("table", new byte[] {3}), "version 3");
         Storage storage = withOneResult();
         assertThatThrownBy(() -> new SessionStateMachine<>(storage, ResultCodec.TEXT))
                 .hasMessageContaining("Use the limits of the group");

@@ -41,7 +41,7 @@ final class FakeGroup implements Proposer<String> {
     static final Reaction APPLY = apply -> CompletableFuture.completedFuture(apply.get());
 
     FakeGroup(SessionLimits limits) {
-        replica = new Replica(limits);
+        replica = new Replica(limits).upgrade();
     }
 
     FakeGroup next(Reaction... coming) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class ReopeningSessionTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final SessionOptions OPTIONS = SessionOptions.DEFAULT
-            .withMaxInFlight(1)
+            .withMaxInFlight(2)
             .withWaiting(true)
             .withDeadline(Duration.ofSeconds(5))
             .withAttemptTimeout(SECOND);
@@ -93,6 +93,19 @@ final class ReopeningSessionTest {
 
         assertThat(submit("b")).isCompletedWithValue("b#2");
         assertThat(openings).isEqualTo(2);
+    }
+
+    @Test
+    void theOrderHoldsIfALaterCommandLearnsOfTheExpiryFirst() {
+        submit("a").join();
+        expire();
+        CompletableFuture<Void> network = new CompletableFuture<>();
+        group.next(apply -> network.thenApply(arrived -> apply.get()));
+        List<CompletableFuture<String>> results = List.of(submit("b"), submit("c"), submit("d"));
+        network.complete(null);
+
+        assertThat(results).allMatch(CompletableFuture::isDone);
+        assertThat(group.replica.recorded.lines()).containsExactly("a", "b", "c", "d");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.jangada.session;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.SessionListener;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,22 @@ final class Replica {
 
     Replica(SessionLimits limits) {
         machine = new SessionStateMachine<>(recorded, ResultCodec.TEXT, limits);
+    }
+
+    /** Does what a node does after all members of its group are upgraded. */
+    Replica upgrade() {
+        SessionListener.Current.set(new SessionListener() {
+            @Override
+            public boolean agreeOnOrder(boolean keepsOrder) {
+                return true;
+            }
+        });
+        try {
+            machine.batchApplied(index, 1);
+        } finally {
+            SessionListener.Current.clear();
+        }
+        return this;
     }
 
     SessionReply<String> apply(byte[] command) {

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Runs clients in virtual time with a network that loses, delays, repeats and reorders commands and replies. */
@@ -28,7 +30,7 @@ final class SessionLossyNetworkTest {
 
     private static final class LossyGroup {
         final VirtualClock clock = new VirtualClock();
-        final Replica replica = new Replica(LIMITS);
+        final Replica replica = new Replica(LIMITS).upgrade();
         final SplittableRandom random;
         int copies;
 
@@ -70,7 +72,7 @@ final class SessionLossyNetworkTest {
     }
 
     @Test
-    void everyCommandTakesEffectOnceAndReturnsThatResult() {
+    void everyCommandTakesEffectOnceInOrderAndReturnsThatResult() {
         int copies = 0;
         for (long seed = 1; seed <= RUNS; seed++) {
             copies += run(seed);
@@ -103,6 +105,13 @@ final class SessionLossyNetworkTest {
         group.clock.advance(Duration.ofMinutes(2));
         List<String> lines = group.replica.recorded.lines();
         assertThat(lines).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(results.keySet());
+        for (int client = 0; client < CLIENTS; client++) {
+            Predicate<String> own = Pattern.compile("^client " + client).asPredicate();
+            assertThat(lines.stream().filter(own))
+                    .as("seed %d", seed)
+                    .containsExactlyElementsOf(
+                            results.keySet().stream().filter(own).toList());
+        }
         results.forEach((line, result) ->
                 assertThat(result).as("seed %d", seed).isCompletedWithValue(line + "#" + (lines.indexOf(line) + 1)));
         opening.forEach(each -> each.join().close());

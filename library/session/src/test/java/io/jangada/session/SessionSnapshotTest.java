@@ -129,8 +129,8 @@ final class SessionSnapshotTest {
     @Test
     void aSnapshotWithoutASessionTableIsRejected() {
         assertThatThrownBy(() -> restored(new byte[100])).hasMessageContaining("does not start with a session table");
-        byte[] newer = HexFormat.of().parseHex("4a53455302");
-        assertThatThrownBy(() -> restored(newer)).hasMessageContaining("version 2");
+        byte[] newer = HexFormat.of().parseHex("4a53455303");
+        assertThatThrownBy(() -> restored(newer)).hasMessageContaining("version 3");
     }
 
     @Test

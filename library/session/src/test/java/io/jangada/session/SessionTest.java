@@ -169,39 +169,6 @@ final class SessionTest {
         assertThat(group.replica.recorded.lines()).containsExactly("later");
     }
 
-    /** A command acknowledges only the sequence numbers before the oldest one in progress. */
-    @Test
-    void anAbandonedCommandCanTakeEffectWhileAnEarlierOneIsInProgress() {
-        Session<String> session = open();
-        List<Runnable> inTheNetwork = new ArrayList<>();
-        group.next(FakeGroup.NO_REPLY, apply -> {
-            inTheNetwork.add(() -> assertThat(apply.get()).isInstanceOf(SessionReply.Done.class));
-            return new CompletableFuture<>();
-        });
-        CompletableFuture<String> earlier = submit(session, "earlier");
-        CompletableFuture<String> lost = session.submit(new byte[1], Duration.ofMillis(100));
-        clock.advance(Duration.ofMillis(100));
-        assertThat(failure(lost)).isInstanceOf(OutcomeUnknownException.class);
-        assertThat(submit(session, "later")).isCompleted();
-        assertThat(earlier).isNotDone();
-        inTheNetwork.forEach(Runnable::run);
-        assertThat(inTheNetwork).hasSize(1);
-    }
-
-    @Test
-    void aLostCommandTakesEffectAfterLaterOnes() {
-        Session<String> session = open();
-        group.next(FakeGroup.LOST, FakeGroup.REPLY_LOST);
-        CompletableFuture<String> one = submit(session, "one");
-        CompletableFuture<String> two = submit(session, "two");
-        CompletableFuture<String> three = submit(session, "three");
-        assertThat(three).isCompletedWithValue("three#2");
-        clock.advance(Duration.ofSeconds(1));
-        assertThat(one).isCompletedWithValue("one#3");
-        assertThat(two).isCompletedWithValue("two#1");
-        assertThat(group.replica.recorded.lines()).containsExactly("two", "three", "one");
-    }
-
     @Test
     void commandsAboveMaxInFlightAreRejected() {
         Session<String> session = open();

@@ -45,6 +45,7 @@ final class BankHistory {
     private final List<Attempt> attempts = new ArrayList<>();
     private final List<Operation<Optional<Order>, Object>> operations = new ArrayList<>();
     private final Map<Long, Long> invoked = new HashMap<>();
+    private final Map<Long, BankProcess> callers = new HashMap<>();
     private final Map<Long, Receipt> results = new LinkedHashMap<>();
     private final Set<Long> withoutEffect = new HashSet<>();
     private final List<View> staleViews = new ArrayList<>();
@@ -78,7 +79,8 @@ final class BankHistory {
         return attempt(attempts.size());
     }
 
-    void called(Order order, CompletableFuture<Receipt> result) {
+    void called(BankProcess caller, Order order, CompletableFuture<Receipt> result) {
+        callers.put(order.id(), caller);
         long start = ++clock;
         invoked.put(order.id(), start);
         result.whenComplete((receipt, failure) -> {
@@ -177,6 +179,7 @@ final class BankHistory {
     List<Map<String, Long>> replay(List<Receipt> journal) {
         List<Map<String, Long>> states = new ArrayList<>(List.of(MODEL.initial()));
         Set<Long> orders = new HashSet<>();
+        Map<BankProcess, Long> latestCalls = new HashMap<>();
         for (Receipt receipt : journal) {
             Attempt attempt = attempt(receipt.token());
             Map<String, Long> before = states.get(states.size() - 1);
@@ -188,6 +191,11 @@ final class BankHistory {
                 throw new AssertionError("a command has taken effect twice: " + attempt);
             } else if (after == null) {
                 throw new AssertionError(attempt + " cannot give " + receipt + " in " + before);
+            }
+            long id = attempt.order().id();
+            BankProcess caller = callers.get(id);
+            if (caller != null && latestCalls.merge(caller, id, Math::max) != id) {
+                throw new AssertionError("a command has taken effect after a later call of its member: " + attempt);
             }
             states.add(after);
         }

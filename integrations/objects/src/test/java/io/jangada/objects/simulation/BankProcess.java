@@ -119,7 +119,7 @@ final class BankProcess {
 
     CompletableFuture<Receipt> execute(Order order) {
         CompletableFuture<Receipt> result = replica.execute(order.command());
-        history.called(order, result);
+        history.called(this, order, result);
         // The second step starts after a pause of the process.
         process.after(
                 DEADLINE_NANOS,

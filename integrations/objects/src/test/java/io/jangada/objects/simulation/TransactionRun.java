@@ -43,6 +43,7 @@ final class TransactionRun {
     static final long MAX_PAUSE_NANOS = 2 * SECOND;
 
     private static final int BURSTS = 12;
+    private static final int PIPELINED_CALLS = 6;
     private static final long RECOVERY_NANOS = 120 * SECOND;
 
     enum Fault {
@@ -70,6 +71,7 @@ final class TransactionRun {
     final List<Ending> endings = new ArrayList<>(List.of(Ending.SLOW));
 
     private final List<Fault> faults = new ArrayList<>(List.of(Fault.OTHER_RELEASE, Fault.SLOW_LINK));
+    private final SimRandom pipelines;
     private final VirtualNetwork network;
     private final List<BankProcess> members = new ArrayList<>();
     private boolean hasFaults = true;
@@ -78,6 +80,7 @@ final class TransactionRun {
 
     TransactionRun(long seed) {
         random = new SimRandom(seed);
+        pipelines = random.fork("pipelines");
         network = new VirtualNetwork(time, random, random.pick(List.of(MILLI, 5 * MILLI, 15 * MILLI)));
         network.observe(message -> {
             if (message instanceof SnapshotRequest) {
@@ -121,6 +124,8 @@ final class TransactionRun {
         }
         operate();
         await("the first election", () -> leader().isPresent());
+        // Sessions keep the order after the leader has learned the releases of all members.
+        threads.runUntil(() -> false, SECOND);
     }
 
     private void disturb() {
@@ -131,6 +136,9 @@ final class TransactionRun {
             for (long left = random.between(1, 10); left > 0; left--) {
                 time.after(atNanos + random.exponential(spreadNanos), () -> call(random.pick(members)));
             }
+            if (pipelines.chance(0.25)) {
+                pipeline(atNanos);
+            }
             // Most faults hit while the calls of the burst are in flight.
             if (random.chance(0.7)) {
                 time.after(atNanos + random.exponential(40 * MILLI), () -> inject(random.pick(faults)));
@@ -138,6 +146,23 @@ final class TransactionRun {
             atNanos += random.exponential(600 * MILLI);
         }
         threads.runUntil(() -> false, atNanos + SECOND / 2);
+    }
+
+    /** Lets one member call at short intervals without waiting, for about as long as a fault lasts. */
+    private void pipeline(long startNanos) {
+        int slot = pipelines.below(members.size());
+        long atNanos = startNanos;
+        for (int left = PIPELINED_CALLS; left > 0; left--) {
+            time.after(atNanos, () -> {
+                BankProcess member = members.get(slot);
+                member.process.run(() -> {
+                    if (hasFaults) {
+                        member.execute(order(false, Ending.RETURNS, TimerUse.NONE));
+                    }
+                });
+            });
+            atNanos += pipelines.exponential(100 * MILLI);
+        }
     }
 
     private Order order(boolean tags, Ending ending, TimerUse use) {

@@ -25,7 +25,9 @@ public enum FailureKind {
     /** No effect: the state machine rejects the command. */
     REJECTED(4, "Rejected: "),
     /** The command was executed, and its result is null. */
-    NULL_RESULT(6, "Null: ");
+    NULL_RESULT(6, "Null: "),
+    /** No effect: the group lacks the previous command of the session. The server is not the cause. */
+    OUT_OF_ORDER(2, "Order: ");
 
     final int code;
     /** Precedes the reason. It distinguishes the kinds that share a code. */
@@ -78,7 +80,7 @@ public enum FailureKind {
     public RaftException toException(String message) {
         return switch (this) {
             case UNAVAILABLE -> new NotLeaderException(message);
-            case OVERLOADED -> new OverloadedException(message);
+            case OVERLOADED, OUT_OF_ORDER -> new OverloadedException(message);
             case NO_SPACE -> new OverloadedException(OverloadedException.Limit.SPACE, message);
             case TOO_LARGE -> new CommandTooLargeException(message);
             case REJECTED -> new CommandRejectedException(message, null);

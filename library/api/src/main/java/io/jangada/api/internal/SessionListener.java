@@ -12,6 +12,14 @@ public interface SessionListener {
     /** Reports the log time, and the time after which all current sessions have expired; 0 if there are none. */
     default void timeChanged(long logTimeMillis, long expiryMillis) {}
 
+    /**
+     * Reports whether the session table keeps the order of commands. Returns whether it must do so from now on, because
+     * the node has applied an entry of the type {@code UPGRADE} to this state.
+     */
+    default boolean agreeOnOrder(boolean keepsOrder) {
+        return keepsOrder;
+    }
+
     /** Reports a command that a session has executed. */
     default void executed() {}
 

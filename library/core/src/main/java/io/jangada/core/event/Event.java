@@ -241,6 +241,14 @@ public sealed interface Event {
         }
     }
 
+    /** Requests an {@link Entry#upgrade}. Has no effect unless this node leads and accepts commands. */
+    record AppendUpgrade() implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onAppendUpgrade(this);
+        }
+    }
+
     /** Requests an {@link Entry#mark}. Has no effect unless this node leads and accepts commands. */
     record AppendMark(long id) implements Event {
         @Override

@@ -37,6 +37,8 @@ public interface EventHandler {
 
     default void onAppendTime(Event.AppendTime event) {}
 
+    default void onAppendUpgrade(Event.AppendUpgrade event) {}
+
     default void onAppendMark(Event.AppendMark event) {}
 
     default void onReserve(Event.Reserve event) {}

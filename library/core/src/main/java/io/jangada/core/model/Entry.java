@@ -58,6 +58,10 @@ public final class Entry {
                 new PayloadWriter().u64(id).u8(MARK).toBytes());
     }
 
+    public static Entry upgrade(long index, long term) {
+        return new Entry(index, term, EntryType.UPGRADE, EMPTY);
+    }
+
     public static Entry command(long index, long term, byte[] payload) {
         return new Entry(index, term, EntryType.COMMAND, payload);
     }
@@ -138,6 +142,7 @@ public final class Entry {
                     case COMMAND -> " " + payload.length + " B";
                     case MEMBERSHIP -> " membership";
                     case RESTORE -> " restore";
+                    case UPGRADE -> " upgrade";
                 };
     }
 }

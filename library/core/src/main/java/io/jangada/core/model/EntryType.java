@@ -12,7 +12,12 @@ public enum EntryType {
     /** A membership, which is in force as soon as it is appended (§6). {@link MembershipCodec} encodes the payload. */
     MEMBERSHIP(2),
     /** A piece of a backup, or the entry that replaces the state by the pieces before it. */
-    RESTORE(3);
+    RESTORE(3),
+    /**
+     * An entry without payload, after which the sessions of the state machine keep the order of their commands. Release
+     * 0.7.0 refuses a log with it, so that it cannot apply the later commands by its own rule.
+     */
+    UPGRADE(4);
 
     private final int code;
 
@@ -35,6 +40,7 @@ public enum EntryType {
             case 1 -> COMMAND;
             case 2 -> MEMBERSHIP;
             case 3 -> RESTORE;
+            case 4 -> UPGRADE;
             default -> throw new IllegalArgumentException("unknown entry type " + code);
         };
     }

@@ -302,6 +302,13 @@ final class Leader extends ActiveRole {
     }
 
     @Override
+    public void onAppendUpgrade(Event.AppendUpgrade event) {
+        if (acceptsCommands()) {
+            proposals.appendUpgrade();
+        }
+    }
+
+    @Override
     public void onAppendMark(Event.AppendMark event) {
         if (acceptsCommands()) {
             proposals.appendMark(event.id());

@@ -151,6 +151,13 @@ final class LeaderProposals {
         }
     }
 
+    void appendUpgrade() {
+        if (!reserved && context.disk.space().isAmple()) {
+            append(Entry.upgrade(context.log.lastIndex() + 1, context.term()));
+            replicator.sendToAll(context.now(), context.out());
+        }
+    }
+
     /** Appends an entry that is not a command. */
     void append(Entry entry) {
         context.append(entry);

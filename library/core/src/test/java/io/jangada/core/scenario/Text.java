@@ -38,6 +38,7 @@ public final class Text {
         return at
                 + switch (entry.type()) {
                     case NO_OP -> "no-op";
+                    case UPGRADE -> "upgrade";
                     case COMMAND -> command(entry.payload());
                     case RESTORE -> RestoreEntries.isPiece(entry) ? "piece" : "decision";
                     case MEMBERSHIP -> "{" + membership(MembershipCodec.decode(entry.payload())) + "}";

@@ -271,7 +271,7 @@ final class ApplyCursor<R> {
         failReplaced();
         if (!skips.isOpen() && digests.applied(entry)) {
             endBatch();
-            digests.take(entry, calls, writer::isAbandoned);
+            sessions.listenDuring(() -> digests.take(entry, calls, writer::isAbandoned));
             writer.wake();
         } else if (lastIndex - appliedIndex >= BATCH_ENTRIES
                 || batchBytes >= BATCH_BYTES
@@ -319,7 +319,7 @@ final class ApplyCursor<R> {
             requests.runReads(appliedIndex);
         }
         if (mode.takesSnapshots()) {
-            takeSnapshotIfDue();
+            sessions.listenDuring(this::takeSnapshotIfDue);
         }
         return mode;
     }

@@ -137,6 +137,7 @@ final class MachineCalls<R> {
         }
         if (entry.type() != EntryType.COMMAND) {
             applyHeld();
+            sessions.appliedOther(entry);
             applyOther(entry);
         } else if (batching == null) {
             requests.applied(entry, applyCommand(entry));
@@ -249,7 +250,7 @@ final class MachineCalls<R> {
     boolean endBatch(long index, long term) {
         calls.begin("StateMachine.batchApplied");
         try {
-            stateMachine.batchApplied(index, term);
+            sessions.listenDuring(() -> stateMachine.batchApplied(index, term));
         } catch (Throwable e) {
             failedCall = "StateMachine.batchApplied or commit failed at index " + index + ", so the state may be wrong."
                     + " Remove the cause, and restart only this node"
@@ -287,6 +288,7 @@ final class MachineCalls<R> {
 
     void restore(SnapshotMeta snapshot) throws IOException {
         int magic = 0;
+        sessions.restoring();
         if (!isWitness()) {
             SessionListener.Current.set(sessions);
             try {

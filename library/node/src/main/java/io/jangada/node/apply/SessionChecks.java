@@ -52,6 +52,7 @@ public final class SessionChecks implements SessionListener {
     private final FolderMarks marks;
     private final long lastAtStart;
 
+    private final SessionOrder order = new SessionOrder();
     private volatile boolean hasSessions;
     private volatile Verdict verdict;
     private volatile long logTimeMillis;
@@ -142,7 +143,7 @@ public final class SessionChecks implements SessionListener {
         if (holds) {
             catchUp(nowNanos);
         }
-        return holds;
+        return holds || (logTimeMillis == 0 && order.holdsFirstSession(nowNanos));
     }
 
     /**
@@ -163,6 +164,41 @@ public final class SessionChecks implements SessionListener {
         this.logTimeMillis = logTimeMillis;
         this.expiryMillis = expiryMillis;
         hasSessions = true;
+    }
+
+    /** Returns whether the state machine has sessions that do not keep the order of their commands. Thread-safe. */
+    public boolean needsUpgrade() {
+        return order.isMissing() || (hasSessions && !order.isKept());
+    }
+
+    @Override
+    public boolean agreeOnOrder(boolean keepsOrder) {
+        boolean wasNeeded = needsUpgrade();
+        order.reported(keepsOrder);
+        if (!wasNeeded && needsUpgrade()) {
+            inbox.wake();
+        }
+        return order.isKept();
+    }
+
+    /** Follows an applied entry that is no command. */
+    void appliedOther(Entry entry) {
+        order.applied(entry);
+    }
+
+    /** Runs calls of the state machine that store or describe its state, which depends on {@link #agreeOnOrder}. */
+    void listenDuring(Runnable calls) {
+        SessionListener.Current.set(this);
+        try {
+            calls.run();
+        } finally {
+            SessionListener.Current.clear();
+        }
+    }
+
+    /** Called before a snapshot replaces the state. */
+    void restoring() {
+        order.stateReplaced();
     }
 
     @Override

@@ -46,6 +46,7 @@ public final class SafetyChecks {
     private final StateMachineSafety stateMachineSafety = new StateMachineSafety();
     private final MonotonicProgress monotonicProgress = new MonotonicProgress();
     private final ClientPromises clientPromises = new ClientPromises();
+    private final SessionOrder sessionOrder = new SessionOrder(this::committedTerm);
     private final MembershipSafety memberships;
     private final SnapshotSafety snapshotSafety = new SnapshotSafety();
     private final FreshReads freshReads = new FreshReads();
@@ -175,6 +176,7 @@ public final class SafetyChecks {
                 logMatching.written(entry.index(), disk.written(entry.index()), disk.writtenTerm(entry.index() - 1));
                 memberships.written(entry);
                 restores().written(entry);
+                sessionOrder.written(entry);
             }
         });
     }
@@ -304,6 +306,11 @@ public final class SafetyChecks {
     /** Records that a node executes a command that is inside the command at this index, as in a session. */
     public void executed(NodeId node, long serial, long index) {
         check(() -> clientPromises.applied(node, serial, index));
+        check(() -> sessionOrder.executed(serial, index));
+    }
+
+    public SessionOrder sessionOrder() {
+        return sessionOrder;
     }
 
     /** Records the digest of a node's state after an entry that is not a command. */

@@ -54,6 +54,8 @@ public enum Deed {
     TIMER_FIRED,
     /** A command of a session has succeeded. */
     SESSION_COMMAND,
+    /** A session that must keep the order has got a command while an earlier one was in progress. */
+    SESSION_PIPELINED,
     /** A session table has answered a repeated command with its stored result. */
     SESSION_DUPLICATE,
     /** A session table has rejected a command, because its session had ended. */

@@ -135,7 +135,7 @@ class SimulationTest {
         return switch (deed) {
             // A node that receives a snapshot has rarely taken one of its own before.
             case SNAPSHOT_FILES_PASSED_OVER -> 200;
-            case SESSION_EXPIRED, SESSIONS_RECOVERED -> 20;
+            case SESSION_EXPIRED, SESSIONS_RECOVERED, SESSION_PIPELINED -> 20;
             case BACKUP_RESTORED, TRANSFER_BEFORE_CLOSE -> 10;
             case DAMAGED_BACKUP_REJECTED -> 30;
             case TRIAL_FAILED, FOREIGN_SESSION_RESTORED -> 200;

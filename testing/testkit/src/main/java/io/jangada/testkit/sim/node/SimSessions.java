@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Clients with production sessions, which send each attempt to a random node. The checkers require that a command takes
- * effect at most once, that its result is that of its execution, and that an unknown outcome becomes final.
+ * effect at most once and in the order of the calls, that its result is that of its execution, and that an unknown
+ * outcome becomes final.
  */
 final class SimSessions implements Proposer<String>, SessionClock {
     private static final int SESSIONS = 2;
@@ -131,6 +132,9 @@ final class SimSessions implements Proposer<String>, SessionClock {
         List<Long> unknownBefore =
                 client.unknown().stream().filter(ended -> ended < oldestOpen).toList();
         world.checks().proposed(serial);
+        if (world.checks().sessionOrder().called(client.session(), serial) && oldestOpen != serial) {
+            world.stats().deed(Deed.SESSION_PIPELINED);
+        }
         Duration deadline = chance.chance(0.2) ? client.deadline().dividedBy(10) : client.deadline();
         CompletableFuture<String> result = client.session().submit(command, deadline);
         ObservedProcess.then(world, result, (index, failure) -> {

@@ -1,0 +1,68 @@
+package io.jangada.testkit.check;
+
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
+import io.jangada.core.model.LogPosition;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Checks that the commands of one session take effect in the order of their calls, also those that have failed. Serial
+ * numbers rise with each call.
+ *
+ * <p>The promise covers the calls after the group has committed its upgrade. A restored backup can be from before that,
+ * so the promise then needs another upgrade.
+ */
+public final class SessionOrder {
+    private final LongUnaryOperator committedTerms;
+    private final Set<LogPosition> upgrades = new LinkedHashSet<>();
+    private long lastRestoreIndex;
+
+    /** For each call that has not taken effect, the indexes of the executed commands of its session, by serial. */
+    private final Map<Long, TreeMap<Long, Long>> calls = new HashMap<>();
+
+    private final Map<Object, TreeMap<Long, Long>> sessions = new HashMap<>();
+
+    SessionOrder(LongUnaryOperator committedTerms) {
+        this.committedTerms = committedTerms;
+    }
+
+    void written(Entry entry) {
+        if (entry.type() == EntryType.UPGRADE) {
+            upgrades.add(new LogPosition(entry.index(), entry.term()));
+        } else if (entry.type() == EntryType.RESTORE && entry.index() > lastRestoreIndex) {
+            lastRestoreIndex = entry.index();
+            calls.clear();
+        }
+    }
+
+    /** Records a call in a session. Returns whether the promise covers it. */
+    public boolean called(Object session, long serial) {
+        boolean covered = upgrades.stream()
+                .anyMatch(at -> at.index() > lastRestoreIndex && committedTerms.applyAsLong(at.index()) == at.term());
+        if (covered) {
+            calls.put(serial, sessions.computeIfAbsent(session, any -> new TreeMap<>()));
+        }
+        return covered;
+    }
+
+    void executed(long serial, long index) {
+        TreeMap<Long, Long> indexes = calls.remove(serial);
+        if (indexes == null) {
+            return;
+        }
+        // The first execution of each index is in the order of the log.
+        Map.Entry<Long, Long> later = indexes.higherEntry(serial);
+        if (later != null) {
+            throw new SafetyViolation(
+                    "SessionOrder",
+                    "serial " + serial + " takes effect at index " + index + ", after a later call of its session"
+                            + " (serial=index): " + later);
+        }
+        indexes.put(serial, index);
+    }
+}

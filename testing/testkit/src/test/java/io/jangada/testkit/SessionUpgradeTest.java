@@ -1,0 +1,140 @@
+package io.jangada.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.core.config.RaftConfig;
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.model.EntryType;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.LocalNode;
+import io.jangada.node.NodeConfig;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionReply;
+import io.jangada.session.SessionStateMachine;
+import io.jangada.testkit.sim.Scheduler;
+import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.virtual.VirtualNetwork;
+import io.jangada.testkit.virtual.VirtualNode;
+import io.jangada.testkit.virtual.VirtualProcess;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The moment from which the sessions of a group keep the order. Like 0.7.0, a stopped member names no release. */
+final class SessionUpgradeTest {
+    private static final long SECOND_NANOS = 1_000_000_000;
+    private static final long FIRST = SessionCommand.FIRST_ORDERED_SEQUENCE;
+    private static final List<NodeId> IDS = List.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
+
+    private final Scheduler time = new Scheduler();
+    private final VirtualNetwork network = new VirtualNetwork(time, new SimRandom(1), 20_000_000);
+    private final List<VirtualNode> disks =
+            Stream.generate(() -> new VirtualNode(network)).limit(3).toList();
+
+    private static final class Stateless implements StateMachine<String> {
+        @Override
+        public String apply(long index, long term, byte[] command) {
+            return "";
+        }
+
+        @Override
+        public Optional<StateSnapshot> snapshot() {
+            return Optional.of(StateSnapshot.of(new byte[0]));
+        }
+
+        @Override
+        public void restore(long index, long term, InputStream state) {}
+    }
+
+    /** Forwards neither {@code batchApplied} nor {@code lastApplied}. */
+    private record Wrapper(SessionStateMachine<String> sessions) implements StateMachine<SessionReply<String>> {
+        @Override
+        public void validateProposal(byte[] command) throws Exception {
+            sessions.validateProposal(command);
+        }
+
+        @Override
+        public SessionReply<String> apply(long index, long term, byte[] command) {
+            return sessions.apply(index, term, command);
+        }
+
+        @Override
+        public Optional<StateSnapshot> snapshot() {
+            return sessions.snapshot();
+        }
+
+        @Override
+        public void restore(long index, long term, InputStream state) throws IOException {
+            sessions.restore(index, term, state);
+        }
+    }
+
+    private LocalNode<SessionReply<String>> start(int slot) {
+        NodeConfig config = NodeConfig.of(RaftConfig.of(IDS.get(slot), Membership.ofVoters(IDS)));
+        Wrapper machine = new Wrapper(new SessionStateMachine<>(new Stateless(), ResultCodec.TEXT));
+        return disks.get(slot).start(new VirtualProcess(time), config, machine);
+    }
+
+    private <T> T await(CompletableFuture<T> future) {
+        for (int millis = 0; millis < 10_000 && !future.isDone(); millis++) {
+            network.runFor(SECOND_NANOS / 1_000);
+        }
+        assertThat(future).isCompleted();
+        return future.join();
+    }
+
+    private boolean keepsOrder(LocalNode<SessionReply<String>> node) {
+        long id = ((SessionReply.Opened<String>) await(node.propose(SessionCommand.open(1)))).sessionId();
+        byte[] second = SessionCommand.of(id, FIRST + 1, FIRST - 1, 1, new byte[1]);
+        return await(node.propose(second)) instanceof SessionReply.Refused<String>;
+    }
+
+    @Test
+    void aNewGroupKeepsTheOrderFromItsFirstCommand() {
+        LocalNode<SessionReply<String>> first = start(0);
+        start(1);
+        start(2);
+        // The election and the commits do not wait for this member, but the upgrade does.
+        network.delay(IDS.get(2), SECOND_NANOS / 12);
+        assertThat(keepsOrder(first)).isTrue();
+    }
+
+    @Test
+    void theUpgradeWaitsForTheLastMember() {
+        network.observe(message -> {
+            if (message instanceof AppendRequest append) {
+                assertThat(append.entries()).noneMatch(entry -> entry.type() == EntryType.UPGRADE);
+            }
+        });
+        LocalNode<SessionReply<String>> first = start(0);
+        start(1);
+        network.runFor(20 * SECOND_NANOS);
+        assertThat(keepsOrder(first)).isFalse();
+        network.runFor(20 * SECOND_NANOS);
+
+        network.observe(message -> {});
+        LocalNode<SessionReply<String>> last = start(2);
+        await(last.propose(SessionCommand.open(1)));
+        network.runFor(2 * SECOND_NANOS);
+        assertThat(keepsOrder(last)).isTrue();
+    }
+
+    @Test
+    void aSnapshotBeforeTheFirstCommandHasTheUpgradeAndNeedsNoThirdMember() {
+        List<LocalNode<SessionReply<String>>> nodes = List.of(start(0), start(1), start(2));
+        network.runFor(5 * SECOND_NANOS);
+        nodes.forEach(node -> await(node.takeSnapshot()));
+        disks.forEach(VirtualNode::kill);
+
+        start(1);
+        assertThat(keepsOrder(start(0))).isTrue();
+    }
+}
