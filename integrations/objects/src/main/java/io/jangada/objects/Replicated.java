@@ -102,8 +102,8 @@ public final class Replicated<S> implements AutoCloseable {
 
     /**
      * Applies a copy of a command exactly once, and returns a copy of its result when a majority has stored the
-     * command. It waits during failovers and overload, by default for 30 seconds. Commands that are in progress
-     * together can take effect in any order.
+     * command. It waits during failovers and overload, by default for 30 seconds. The commands of this member take
+     * effect in the order of their calls, or fail. Those of its event listeners have an order of their own.
      */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
         return member.execute(requireNonNull(command, "command"), running::complete);

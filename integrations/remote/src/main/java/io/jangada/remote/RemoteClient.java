@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><strong>Retries</strong>: the client finds the leader, and repeats a request on any member until its deadline.
  *       A {@link Session} ensures that a command takes effect at most once, and exactly once if it has a result.
- *   <li><strong>Order</strong>: commands that are in progress together can take effect in any order.
+ *   <li><strong>Order</strong>: commands take effect in the order of their calls, or fail, as in one session.
  *   <li><strong>Errors</strong>: a future fails with a {@link RaftException} or a {@link NoResultException}. Cancelling
  *       it does not stop the request.
  *   <li><strong>Threads</strong>: all methods are thread-safe, and all except {@link #close} return at once. Futures

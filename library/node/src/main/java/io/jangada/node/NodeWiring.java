@@ -121,8 +121,8 @@ final class NodeWiring<R extends @Nullable Object> {
                         .receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY)
                         .receiving(Effects.ReadChunk.class, SnapshotMeta.class),
                 versions.receiving(VERSION_QUERY, VERSION),
-                when(applier.sessions()::needsUpgrade, () -> new SessionUpgrade(applier, releases)),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
+                when(applier.sessions()::needsUpgrade, () -> new SessionUpgrade(applier, releases)),
                 when(time::needsSurvey, () -> new ClockSurvey(time, workers.clock(), firstId))
                         .receiving(CLOCK_QUERY, CLOCK),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))

@@ -235,8 +235,8 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     }
 
     private void number(Submission submission) {
+        unanswered.add(nextSequence);
         sender.number(submission, nextSequence++);
-        unanswered.add(submission.sequence);
     }
 
     private boolean hasRoom() {

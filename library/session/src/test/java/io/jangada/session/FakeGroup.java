@@ -40,6 +40,14 @@ final class FakeGroup implements Proposer<String> {
 
     static final Reaction APPLY = apply -> CompletableFuture.completedFuture(apply.get());
 
+    /** The command is applied at once, and its reply waits for a signal. */
+    static Reaction repliesAfter(CompletableFuture<?> signal) {
+        return apply -> {
+            SessionReply<String> reply = apply.get();
+            return signal.thenApply(any -> reply);
+        };
+    }
+
     FakeGroup(SessionLimits limits) {
         replica = new Replica(limits).upgrade();
     }

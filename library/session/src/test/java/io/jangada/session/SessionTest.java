@@ -191,15 +191,15 @@ final class SessionTest {
         group.replica.apply(SessionCommand.setLimits(
                 group.replica.machine.limits().withMaxResultsPerSession(3), clock.epochMillis()));
         Session<String> session = open();
-        group.next(FakeGroup.NO_REPLY);
+        group.next(FakeGroup.repliesAfter(new CompletableFuture<>()));
         CompletableFuture<String> stuck = submit(session, "1");
-        assertThat(submit(session, "2")).isCompletedWithValue("2#1");
-        assertThat(submit(session, "3")).isCompletedWithValue("3#2");
+        assertThat(submit(session, "2")).isCompletedWithValue("2#2");
+        assertThat(submit(session, "3")).isCompletedWithValue("3#3");
         CompletableFuture<String> waiting = submit(session, "4");
         clock.advance(Duration.ofMillis(900));
         assertThat(waiting).isNotDone();
         clock.advance(Duration.ofMillis(600));
-        assertThat(stuck).isCompletedWithValue("1#3");
+        assertThat(stuck).isCompletedWithValue("1#1");
         assertThat(waiting).isCompletedWithValue("4#4");
     }
 
@@ -209,7 +209,7 @@ final class SessionTest {
         int limit = SessionLimits.DEFAULT.maxResultsPerSession();
         Session<String> session = open();
         CompletableFuture<Boolean> late = new CompletableFuture<>();
-        group.next(apply -> late.thenApply(any -> apply.get()));
+        group.next(FakeGroup.repliesAfter(late));
         for (int i = 0; i <= limit; i++) {
             CompletableFuture<String> unused = submit(session, "early");
         }

@@ -309,6 +309,14 @@ public final class SafetyChecks {
         check(() -> sessionOrder.executed(serial, index));
     }
 
+    /** Returns the membership at each committed upgrade. */
+    public List<Membership> upgradedMemberships() {
+        return sessionOrder
+                .committedUpgrades()
+                .mapToObj(index -> memberships.committedAt(index).membership())
+                .toList();
+    }
+
     public SessionOrder sessionOrder() {
         return sessionOrder;
     }

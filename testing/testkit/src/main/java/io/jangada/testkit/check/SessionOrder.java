@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
 
 /**
  * Checks that the commands of one session take effect in the order of their calls, also those that have failed. Serial
@@ -40,10 +41,15 @@ public final class SessionOrder {
         }
     }
 
+    LongStream committedUpgrades() {
+        return upgrades.stream()
+                .filter(at -> committedTerms.applyAsLong(at.index()) == at.term())
+                .mapToLong(LogPosition::index);
+    }
+
     /** Records a call in a session. Returns whether the promise covers it. */
     public boolean called(Object session, long serial) {
-        boolean covered = upgrades.stream()
-                .anyMatch(at -> at.index() > lastRestoreIndex && committedTerms.applyAsLong(at.index()) == at.term());
+        boolean covered = committedUpgrades().anyMatch(index -> index > lastRestoreIndex);
         if (covered) {
             calls.put(serial, sessions.computeIfAbsent(session, any -> new TreeMap<>()));
         }
@@ -55,7 +61,7 @@ public final class SessionOrder {
         if (indexes == null) {
             return;
         }
-        // The first execution of each index is in the order of the log.
+        // The first executions of the indexes occur in the order of the log.
         Map.Entry<Long, Long> later = indexes.higherEntry(serial);
         if (later != null) {
             throw new SafetyViolation(
