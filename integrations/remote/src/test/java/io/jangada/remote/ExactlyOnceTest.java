@@ -59,6 +59,25 @@ class ExactlyOnceTest {
     }
 
     @Test
+    void pipelinedCommandsKeepTheirOrderWhenTheLeaderIsKilled() throws Exception {
+        List<FaultProxy> proxies = List.of(group.proxy(1), group.proxy(2), group.proxy(3));
+        RemoteClient<String> client = connect(proxies);
+        assertThat(client.propose(bytes("first")).join()).isEqualTo("1");
+        var leader = group.cluster.leader();
+        proxies.get(leader.number() - 1).discard();
+        List<CompletableFuture<String>> results = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            results.add(client.propose(bytes("line " + i)));
+            if (i == 20) {
+                leader.kill();
+            }
+        }
+        assertThat(results.stream().map(result -> Integer.valueOf(result.join())))
+                .isSorted()
+                .endsWith(41);
+    }
+
+    @Test
     void aClientDiscoversTheOtherMembersAndOutlivesItsOnlyAddress() throws Exception {
         Map<NodeId, String> others =
                 Map.of(NodeId.of(2), address(group.serve(2)), NodeId.of(3), address(group.serve(3)));

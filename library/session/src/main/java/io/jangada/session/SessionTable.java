@@ -22,7 +22,7 @@ final class SessionTable {
     private long logTimeMillis;
     private long resultBytes;
 
-    /** Whether {@link SessionCommand#FIRST_ORDERED_SEQUENCE} applies. Release 0.7.0 cannot read such a table. */
+    /** True if {@link SessionCommand#FIRST_ORDERED_SEQUENCE} applies. Release 0.7.0 cannot read such a table. */
     boolean keepsOrder;
 
     /** The changes since the previous commit; null if the table is only in memory. */

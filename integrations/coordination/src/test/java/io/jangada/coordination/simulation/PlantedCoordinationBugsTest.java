@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.coordination.client.Claim;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -42,7 +43,9 @@ final class PlantedCoordinationBugsTest {
                 "return restMillis <= 0;",
                 "restMillis = totalMillis; return false;",
                 "waiter is not served"),
-        NO_WAIT_AFTER_A_RESTORE("state/CoordinationState", "claims.suspend();", "", "holder|token has not grown"),
+        // A grant during the restore also takes its token from the replaced state, so the members can diverge.
+        NO_WAIT_AFTER_A_RESTORE(
+                "state/CoordinationState", "claims.suspend();", "", "holder|token has not grown|differ at index"),
         A_RESTORE_FORGETS_REPLACED_LEASES("client/NewGroupWait", "state.replacedLeaseMillis()", "0", "holder"),
         NO_WAIT_IN_A_NEW_GROUP(
                 "client/LeaseKeeper", "admit(lease, waitMillis);", "admit(lease, 0);", "holder|token has not grown"),
@@ -102,7 +105,11 @@ final class PlantedCoordinationBugsTest {
             var violations = loader.loadClass(ChaosRun.class.getName()).getMethod("violations", long.class);
             List<?> found = List.of();
             for (long seed = FIRST_SEEDS.getOrDefault(bug, 1); seed <= SEEDS && found.isEmpty(); seed++) {
-                found = (List<?>) violations.invoke(null, seed);
+                try {
+                    found = (List<?>) violations.invoke(null, seed);
+                } catch (InvocationTargetException e) {
+                    found = List.of(String.valueOf(e.getCause()));
+                }
             }
             assertThat(found.toString()).containsPattern(bug.finding);
         }
