@@ -37,6 +37,7 @@ import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.node.compare.ReplicaChecks;
+import io.jangada.node.compare.SessionUpgrade;
 import io.jangada.node.compare.VersionSurvey;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.duty.Duties;
@@ -122,6 +123,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 versions.receiving(VERSION_QUERY, VERSION),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
                 always(new ClockSurvey(time, workers.clock(), firstId)).receiving(CLOCK_QUERY, CLOCK),
+                when(applier.sessions()::needsUpgrade, () -> new SessionUpgrade(applier, releases)),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))
                         .receiving(SKIP_QUERY, SKIP),
                 when(

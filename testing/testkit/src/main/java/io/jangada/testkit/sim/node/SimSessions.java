@@ -2,6 +2,7 @@ package io.jangada.testkit.sim.node;
 
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.core.model.Membership;
 import io.jangada.session.Proposer;
 import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Clients with production sessions, which send each attempt to a random node. The checkers require that a command takes
- * effect at most once, that its result is that of its execution, and that an unknown outcome becomes final.
+ * effect at most once and in the order of the calls, that its result is that of its execution, and that an unknown
+ * outcome becomes final.
  */
 final class SimSessions implements Proposer<String>, SessionClock {
     private static final int SESSIONS = 2;
@@ -54,6 +56,7 @@ final class SimSessions implements Proposer<String>, SessionClock {
 
     /** Opens a session, submits commands in one, or rarely closes one. */
     void act() {
+        checkUpgrades();
         clients.removeIf(client -> client.session().isOver());
         if (clients.size() + opening < SESSIONS) {
             open();
@@ -102,6 +105,16 @@ final class SimSessions implements Proposer<String>, SessionClock {
         clients.forEach(client -> client.session().close());
     }
 
+    /** The exception is the leader, because it runs the current code even with the number of the last release. */
+    private void checkUpgrades() {
+        for (Membership upgraded : world.checks().upgradedMemberships()) {
+            if (!world.roster().wereUpgradedExceptOne(upgraded.members())) {
+                String what = "sessions have changed their rule beside members of the last release: " + upgraded;
+                world.checks().report(new SafetyViolation("Releases", what));
+            }
+        }
+    }
+
     private void open() {
         long timeout = world.plan().timing().electionTimeoutMaxNanos();
         SessionOptions options = new SessionOptions(
@@ -131,6 +144,9 @@ final class SimSessions implements Proposer<String>, SessionClock {
         List<Long> unknownBefore =
                 client.unknown().stream().filter(ended -> ended < oldestOpen).toList();
         world.checks().proposed(serial);
+        if (world.checks().sessionOrder().called(client.session(), serial) && oldestOpen != serial) {
+            world.stats().deed(Deed.SESSION_PIPELINED);
+        }
         Duration deadline = chance.chance(0.2) ? client.deadline().dividedBy(10) : client.deadline();
         CompletableFuture<String> result = client.session().submit(command, deadline);
         ObservedProcess.then(world, result, (index, failure) -> {
