@@ -384,8 +384,8 @@ public final class Jangada<R extends @Nullable Object> {
 
     /**
      * Skips committed commands that stop all members, as the system property {@code jangada.skipEntries} does. Copy the
-     * codes from the error of a stopped node, and set them on all members. The group skips a command only after each
-     * member has failed at it.
+     * codes from the error of a stopped node, and set them on all members. The group skips a command only if each
+     * member has failed at it, and proves that it has never applied it.
      */
     public Jangada<R> skipEntries(String codes) {
         settings.skippedEntries = requireNonNull(codes, "codes");

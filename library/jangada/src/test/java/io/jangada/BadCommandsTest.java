@@ -12,6 +12,7 @@ import io.jangada.api.ReadLevel;
 import io.jangada.api.Timers;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.rig.Outcomes;
 import io.jangada.rig.StableLeader;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -39,6 +41,24 @@ class BadCommandsTest {
 
     private static String settingOf(RaftNode<?> stopped) {
         return failure(stopped.readBarrier()).toString().replaceFirst("(?s).*-Djangada.skipEntries=([\\w,-]+).*", "$1");
+    }
+
+    /** Appends these commands with one write, and waits until the last one has failed. */
+    private static void failAt(RaftNode<String> node, String... commands) {
+        node.readBarrier().join();
+        var results = node.proposeAll(Stream.of(commands).map(Outcomes::bytes).toList());
+        assertThat(failure(results.get(commands.length - 1))).isNotNull();
+    }
+
+    @Test
+    void noSettingSkipsAnAcknowledgedCommand() throws Exception {
+        nodes.restart(new Text()).propose(bytes("!")).join();
+        for (String setting : List.of("", "find")) {
+            assertThat(failure(restartWith(setting).readBarrier()))
+                    .hasMessageContaining("restore the code")
+                    .hasMessageNotContaining("skipEntries=");
+        }
+        assertThat(nodes.restart(new Text()).propose(bytes("a")).join()).isEqualTo("!a");
     }
 
     @Test
@@ -74,9 +94,7 @@ class BadCommandsTest {
 
     @Test
     void theErrorsLeadToASettingThatASnapshotMakesUnnecessary() throws Exception {
-        nodes.restart(new Text())
-                .proposeAll(List.of(bytes("a"), bytes("!"), bytes("b")))
-                .forEach(CompletableFuture::join);
+        failAt(restartWith(""), "a", "!", "b");
         assertThat(settingOf(restartWith(""))).isEqualTo("find");
         String setting = settingOf(restartWith("find"));
         assertThat(setting).startsWith("find,");
@@ -180,9 +198,6 @@ class BadCommandsTest {
 
     @Test
     void aStateThatIsStoredBetweenTwoBadCommandsSkipsBoth() throws Exception {
-        nodes.restart(new Text())
-                .proposeAll(List.of(bytes("!"), bytes("a"), bytes("!"), bytes("b")))
-                .forEach(CompletableFuture::join);
         Text durable = new Text() {
             private long stored;
 
@@ -199,6 +214,7 @@ class BadCommandsTest {
             }
         };
         RaftNode<String> node = nodes.restart(durable);
+        failAt(node, "!", "a", "!", "b");
         for (int skips = 0; skips < 2; skips++) {
             String setting = settingOf(node);
             nodes.stopAll();

@@ -101,7 +101,7 @@ class SkipKeepsCommandsTest {
         errorOf(2);
         group.stopAll();
         restart(List.of(2, 3), false, setting);
-        requireCommandStays(2);
+        requireCommandStays(3);
     }
 
     @Test
@@ -153,34 +153,39 @@ class SkipKeepsCommandsTest {
     }
 
     @Test
-    void theGroupSkipsAfterTheRemovalOfALostMember() throws Exception {
-        failWithoutTheThird();
-        assertThat(group.awaitLine(1, REFUSAL)).contains("[" + group.id(3) + "]", "remove");
-        group.node(1)
-                .changeMembership(MembershipChange.of(new MembershipStep.Remove(group.id(3))), Duration.ofMinutes(1));
-        until(() -> group.node(1).status().ready());
-        assertThat(group.send(2, "a")).isEqualTo("a");
-    }
-
-    @Test
-    void theReplacementOfALostMemberTakesItsPlaceInASkip() throws Exception {
-        String setting = failWithoutTheThird();
+    void theGroupDoesNotSkipWhatAReplacedMemberHasAcknowledged() throws Exception {
+        restart(List.of(1, 2), true, "");
+        restart(List.of(3), false, "");
+        group.node(3).readBarrier().join();
+        group.node(3).propose("!".getBytes(UTF_8));
+        String setting = settingIn(errorOf(1));
+        restart(List.of(1), true, setting);
+        errorOf(2);
+        restart(List.of(2), true, setting);
+        until(() -> "!".equals(states.get(3)));
+        group.stop(3);
         restart(List.of(4), true, setting);
         MembershipStep replacement =
                 new MembershipStep.Replace(group.id(4), group.info(group.id(4).value()), group.id(3));
         group.node(1).changeMembership(MembershipChange.of(replacement), Duration.ofMinutes(1));
         restart(List.of(4), true, settingIn(errorOf(4)));
-        assertThat(group.send(4, "a")).isEqualTo("a");
+        assertThat(group.awaitLine(4, REFUSAL)).contains(group.id(3) + "] have not proven", "run code that applies it");
+        restart(List.of(1, 2, 4), false, "");
+        assertThat(group.send(4, "a")).isEqualTo("!a");
     }
 
     @Test
-    void theErrorWarnsOfACommandThatAnEarlierRunMayHaveAcknowledged() throws Exception {
+    void noErrorOffersToSkipACommandThatAnEarlierRunMayHaveAcknowledged() throws Exception {
         restart(ALL, false, "");
         for (int member : ALL) {
             group.send(member, "!");
         }
-        restart(List.of(1), true, "");
-        assertThat(errorOf(1)).contains("acknowledged");
+        for (int start = 0; start < 2; start++) {
+            restart(List.of(1), true, "");
+            assertThat(errorOf(1)).contains("acknowledged").doesNotContain("skipEntries=");
+        }
+        restart(List.of(1), false, "");
+        assertThat(group.send(1, "a")).isEqualTo("!!!a");
     }
 
     @Test

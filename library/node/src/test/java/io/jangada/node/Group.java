@@ -6,6 +6,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.Witness;
+import io.jangada.api.internal.MarkFolder;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
@@ -21,6 +22,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.bootstrap.InstanceSettings;
 import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.node.disk.Journal;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
@@ -260,6 +263,32 @@ public final class Group extends VirtualRig {
         }
         start(id);
         return node(id.value());
+    }
+
+    /** Restarts a node with a data folder for its marker files, and returns their names. */
+    public Set<String> addFolder(NodeId id) {
+        Set<String> files = new TreeSet<>();
+        MarkFolder folder = new MarkFolder() {
+            @Override
+            public String location() {
+                return "/data";
+            }
+
+            @Override
+            public List<String> list() {
+                return List.copyOf(files);
+            }
+
+            @Override
+            public void set(String name, boolean exists) {
+                files.remove(name);
+                files.addAll(exists ? List.of(name) : List.of());
+            }
+        };
+        var settings = new InstanceSettings(1, "", new TreeSet<>(), false, new TreeSet<>(), false, 0);
+        instances.put(id, new InstanceSetup(settings, false, Map.of(), text -> "", "", null, folder));
+        restart(id);
+        return files;
     }
 
     private LocalNode.Ports ports(NodeId id) {

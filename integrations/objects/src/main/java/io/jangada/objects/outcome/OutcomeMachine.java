@@ -2,6 +2,7 @@ package io.jangada.objects.outcome;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.error.NodeFailedException;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
@@ -145,8 +146,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     public SessionReply<byte[]> apply(long index, long term, byte[] entry) {
         Throwable error = threadError;
         if (error != null) {
-            throw new IllegalStateException(
-                    "A thread of this object had an error, and the entry is not the cause. Restart the process", error);
+            throw new NodeFailedException("A thread of this object had an error. Restart the process", error);
         }
         return switch (kindOf(entry)) {
             case 0 -> sessions.apply(index, term, entry);

@@ -6,7 +6,7 @@ import io.jangada.core.model.NodeId;
  * A question or an answer about the state machine of a member. The node handles it, and the core ignores it.
  *
  * @param id the {@linkplain io.jangada.core.model.Entry#markId() id of a mark}, or the number of a query for versions
- * @param format the format of a digest, or 1 in a query for a skip that counts failures; otherwise 0
+ * @param format the format of a digest, 2 in a query for a skip, and its {@code value} in the answer; otherwise 0
  */
 public record StateNotice(NodeId from, NodeId to, Kind kind, long id, int format, long value)
         implements ExtensionMessage {
@@ -31,8 +31,8 @@ public record StateNotice(NodeId from, NodeId to, Kind kind, long id, int format
         /** Asks whether the receiver waits to skip the command whose index is {@code id}. */
         SKIP_QUERY(8),
         /**
-         * The {@code value} is 1 if the sender waits to skip the command, 3 if it has also failed at it, 2 if it has
-         * applied it, and otherwise 0.
+         * The {@code value} is 1 if the sender waits to skip the command, 3 if it has also failed at it and never
+         * applied it, 2 if it has applied it, and otherwise 0.
          */
         SKIP(9),
         /** Asks for the clock. */

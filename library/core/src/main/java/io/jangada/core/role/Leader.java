@@ -87,8 +87,11 @@ final class Leader extends ActiveRole {
         return leaderIsLive() && !transfer.blocksWork();
     }
 
+    /** Only a member may acknowledge a command, because a skip asks only the members. */
     private boolean acceptsCommands() {
-        return leaderIsLive() && !transfer.holdsCommands();
+        return leaderIsLive()
+                && !transfer.holdsCommands()
+                && context.membership().isMember(context.self());
     }
 
     /** Returns null while this leader accepts no commands. */

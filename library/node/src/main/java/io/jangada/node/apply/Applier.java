@@ -174,6 +174,11 @@ public final class Applier<R> extends SignalledWorker {
         skips.add(codes);
     }
 
+    /** See {@link EntrySkips#lastProof}. Call it after the last step. */
+    public @Nullable Runnable lastProof(long lastIndex) {
+        return skips.lastProof(lastIndex);
+    }
+
     /** Requests a snapshot. The callbacks of the future run on a thread of a worker. Thread-safe. */
     public CompletableFuture<SnapshotMeta> takeSnapshot() {
         return takeSnapshot(new CallbackExecutor(null), false);

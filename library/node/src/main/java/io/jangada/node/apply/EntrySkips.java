@@ -5,7 +5,6 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 import io.jangada.api.GroupId;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
-import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.disk.LogReads;
@@ -34,8 +33,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A node with the setting waits before the command until a <em>skip record</em> for it is committed.
- *       {@code SkipSurvey} appends that record if all members have {@linkplain FailedCommands failed} at the command. A
- *       node without such a failure may have acknowledged it in an earlier run, so it tries it first.
+ *       {@code SkipSurvey} appends that record if all members have {@linkplain FailedCommands failed} at the command.
+ *       A failure counts only with the {@linkplain UnappliedEntries proof} that no run of its node has applied the
+ *       command. A node without such a failure tries the command first.
  *   <li>A node that reaches a record without having skipped its command stops. So do releases without this class.
  *   <li>No batch ends between the command and its record. So a stored state in that range has applied the command,
  *       unless a file in the data folder records the skip. A state machine can store its state in each apply.
@@ -46,16 +46,17 @@ final class EntrySkips {
     private static final String PROPERTY = "jangada.skipEntries";
     private static final String FIND = "find";
     private static final Pattern MARK = Pattern.compile("SKIPPED-(\\d{1,18})-(\\d{1,18})");
-    private static final String REPLAY_WARNING = "An earlier run may have applied and acknowledged this command. If so,"
-            + " a skip loses it: restore the code and the files of that run instead. ";
+    private static final String MAY_HAVE_RUN = "A skip is impossible, because an earlier run may have applied and"
+            + " acknowledged this entry: correct the code, or restore the code and the files of that run. If the other"
+            + " members have already skipped it, restart this node with their value of " + PROPERTY;
 
     private final GroupId group;
     private final LogReads log;
     private final long lastAtStart;
-    private final NodeId self;
     private final SkipWait skipWait;
     private final FolderMarks marks;
     private final FailedCommands failures;
+    private final UnappliedEntries unapplied;
     private final Set<String> codes = new LinkedHashSet<>();
     /** The indexes of the skipped commands whose records are not applied yet. */
     private final Set<Long> skipped = new HashSet<>();
@@ -74,8 +75,8 @@ final class EntrySkips {
     EntrySkips(NodeConfig config, Stores ports, StartState start, SkipWait skipWait, FolderMarks marks) {
         this.marks = marks;
         this.failures = new FailedCommands(marks);
+        this.unapplied = new UnappliedEntries(marks, ports.storage().recovered());
         this.group = config.group();
-        this.self = config.raft().self();
         this.log = ports.log();
         this.lastAtStart = ports.storage().recovered().lastIndex();
         this.skipWait = skipWait;
@@ -88,10 +89,10 @@ final class EntrySkips {
         SnapshotMeta snapshot = start.recovered().snapshot();
         long saved = snapshot == null ? 0 : snapshot.index();
         long stored = start.stateMachineIndex();
-        failures.applied(Math.max(saved, stored));
+        batchEnded(Math.max(saved, stored));
         for (String name : marks.atStart()) {
             Matcher mark = MARK.matcher(name);
-            if (!mark.matches()) {
+            if (!mark.matches() || UnappliedEntries.isFile(name)) {
                 continue;
             }
             long command = Long.parseLong(mark.group(1));
@@ -108,7 +109,7 @@ final class EntrySkips {
     /** Adds codes, separated by commas. Call it before the node runs. */
     void add(String setting) {
         for (String code : setting.split("[,\\s]+")) {
-            if (code.matches(FIND + "|[0-9a-f]+-\\d+-\\d+-[0-9a-f]{8}(-[0-9a-f]+)?")) {
+            if (code.matches(FIND + "|[0-9a-f]+-\\d+-\\d+-[0-9a-f]{8}")) {
                 codes.add(code);
             } else if (!code.isEmpty()) {
                 throw new IllegalArgumentException("skipEntries contains \"" + code
@@ -124,36 +125,51 @@ final class EntrySkips {
                 + HexFormat.of().toHexDigits((int) checksum.getValue());
     }
 
-    /** Without a data folder, the setting itself records the failure, with the id of this node. */
-    private String ownCodeOf(Entry command) {
-        return codeOf(command) + "-" + self;
-    }
-
-    /** Records a failure at a command, and returns how to skip it, or how to find it if it is null. */
-    String failedAt(@Nullable Entry command) {
-        return recordFailure(command, Runnable::run);
+    /**
+     * Records a failure, and returns how to skip its command, how to find it, or why that is impossible.
+     *
+     * @param command null if the cause is one of several commands
+     * @param last the last entry that can be the cause
+     */
+    String failedAt(@Nullable Entry command, Entry last) {
+        return recordFailure(command, last, Runnable::run);
     }
 
     /** As {@link #failedAt}, for a call that blocks. It does not wait for the disk. Thread-safe. */
-    String blockedAt(@Nullable Entry command) {
-        return recordFailure(command, marks::later);
+    String blockedAt(@Nullable Entry command, Entry last) {
+        return recordFailure(command, last, marks::later);
     }
 
-    /** See {@link FailedCommands#applied}. */
+    /** Ends the failures and proofs up to this index. Call it before a client can see the effects of the entries. */
     void batchEnded(long index) {
+        unapplied.applied(index);
         failures.applied(index);
     }
 
-    private String recordFailure(@Nullable Entry command, Executor writer) {
+    /** Returns the task that saves the proof for the unapplied entries of a closed log, or null if there are none. */
+    @Nullable
+    Runnable lastProof(long lastIndex) {
+        long first = unapplied.first();
+        return marks.hasFolder() && first <= lastIndex ? () -> unapplied.save(first) : null;
+    }
+
+    private String recordFailure(@Nullable Entry command, Entry last, Executor writer) {
+        if (!marks.hasFolder()) {
+            return "A skip is impossible, because it needs a data folder";
+        }
+        long first = unapplied.first();
+        if (last.index() < first) {
+            return MAY_HAVE_RUN;
+        }
         String option = " restart all members with the Java option -D" + PROPERTY + "=";
+        writer.execute(() -> unapplied.save(command == null ? first : command.index()));
         if (command == null) {
-            return "To find the command and skip it," + option + settingWith(FIND);
+            return "To find the command," + option + settingWith(FIND);
         }
         String code = codeOf(command);
-        boolean replayed = command.index() <= lastAtStart && !failures.contains(code);
         writer.execute(() -> failures.add(command.index(), code));
-        return (replayed ? REPLAY_WARNING : "") + "If all members fail at this entry, you can skip it instead:" + option
-                + (marks.hasFolder() ? settingWith(code) : settingWith(code, ownCodeOf(command)));
+        return "If all members fail at this entry, and none has ever applied it, you can skip it instead:" + option
+                + settingWith(code);
     }
 
     /** Returns whether this entry must end its batch, so that a failure identifies it. */
@@ -172,7 +188,7 @@ final class EntrySkips {
 
     void waitAt(Entry command) {
         waitingAt = command.index();
-        hasFailedThere = failures.contains(codeOf(command)) || codes.contains(ownCodeOf(command));
+        hasFailedThere = failures.contains(codeOf(command)) && command.index() >= unapplied.first();
         searchedTo = command.index();
         searchedTerm = command.term();
     }
@@ -264,9 +280,9 @@ final class EntrySkips {
         return found.isEmpty() ? " of the other members" : "=" + settingWith(codeOf(found.get(0)));
     }
 
-    private String settingWith(String... added) {
+    private String settingWith(String added) {
         Set<String> next = new LinkedHashSet<>(codes);
-        next.addAll(List.of(added));
+        next.add(added);
         return String.join(",", next);
     }
 

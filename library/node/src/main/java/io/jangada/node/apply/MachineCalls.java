@@ -7,6 +7,7 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
 import io.jangada.api.Witness;
 import io.jangada.api.error.CommandRejectedException;
+import io.jangada.api.error.NodeFailedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.SessionListener;
 import io.jangada.core.membership.GroupRelation;
@@ -95,6 +96,9 @@ final class MachineCalls<R> {
 
     /** Describes the exception that stops the node, with the remedy. */
     String describeFailure(Throwable why, long nextIndex) {
+        if (why instanceof NodeFailedException) {
+            return "its state machine has failed for a reason other than an entry";
+        }
         if (failedCall != null) {
             return failedCall;
         }
@@ -113,8 +117,9 @@ final class MachineCalls<R> {
      */
     String blockedIn(UserCalls.Call call) {
         boolean single = call.what().equals("StateMachine.apply") || batchCommands == 1;
-        return call.what().contains("StateMachine.apply")
-                ? " " + skips.blockedAt(single ? lastCommand : null) + "."
+        Entry last = lastCommand;
+        return last != null && call.what().contains("StateMachine.apply")
+                ? " " + skips.blockedAt(single ? last : null, last) + "."
                 : "";
     }
 
@@ -151,10 +156,13 @@ final class MachineCalls<R> {
         SessionListener.Current.set(sessions);
         try {
             return stateMachine.apply(entry.index(), entry.term(), entry.payload());
+        } catch (NodeFailedException e) {
+            throw e;
         } catch (Throwable e) {
             failed(
                     "threw an exception on the command at index " + entry.index() + " (term " + entry.term() + ", "
                             + entry.payload().length + " bytes) in StateMachine.apply",
+                    entry,
                     entry);
             throw e;
         } finally {
@@ -188,11 +196,14 @@ final class MachineCalls<R> {
                         + commands.size() + " commands. Return one result for each command");
             }
             return results;
+        } catch (NodeFailedException e) {
+            throw e;
         } catch (Throwable e) {
             failed(
                     "failed on one of the " + commands.size() + " commands from index "
                             + commands.get(0).index() + " in applyAll",
-                    commands.size() == 1 ? lastCommand : null);
+                    commands.size() == 1 ? lastCommand : null,
+                    commands.get(commands.size() - 1));
             throw e;
         } finally {
             SessionListener.Current.clear();
@@ -200,11 +211,11 @@ final class MachineCalls<R> {
         }
     }
 
-    private void failed(String how, @Nullable Entry command) {
+    private void failed(String how, @Nullable Entry command, Entry last) {
         failedCall = "the state machine " + how + ". " + RESTART_FIRST + " The command is committed, so every node"
                 + " applies it, and again at each start. If later versions know the command, upgrade this node."
                 + " Otherwise correct the state machine so that it returns a result for this command, the same on all"
-                + " nodes, and restart all nodes with it. " + skips.failedAt(command);
+                + " nodes, and restart all nodes with it. " + skips.failedAt(command, last);
     }
 
     private void applyOther(Entry entry) {
@@ -237,7 +248,7 @@ final class MachineCalls<R> {
             call.run();
         } catch (Throwable e) {
             failedCall = name + " threw an exception on entry " + entry.index() + ", so the state may be wrong. "
-                    + RESTART_FIRST + " Otherwise correct the state machine. " + skips.failedAt(entry)
+                    + RESTART_FIRST + " Otherwise correct the state machine. " + skips.failedAt(entry, entry)
                     + (entry.epochMillis().isPresent() ? ". Its timers then run at a later entry" : "");
             throw e;
         } finally {
@@ -251,12 +262,13 @@ final class MachineCalls<R> {
         try {
             stateMachine.batchApplied(index, term);
         } catch (Throwable e) {
+            Entry last = lastCommand;
             failedCall = "StateMachine.batchApplied or commit failed at index " + index + ", so the state may be wrong."
                     + " Remove the cause, and restart only this node"
-                    + (batchCommands == 0
+                    + (last == null
                             ? ""
                             : ". If it fails again, a command may be the cause. "
-                                    + skips.failedAt(batchCommands == 1 ? lastCommand : null));
+                                    + skips.failedAt(batchCommands == 1 ? last : null, last));
             throw e;
         } finally {
             calls.end();

@@ -8,6 +8,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.SkipWait;
@@ -26,7 +27,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a leader that waits before a command append the record that skips it. Each member with a state must wait there
- * after a failure of its own. No timeout replaces an answer, because a silent member may have acknowledged the command.
+ * after a failure of its own, and prove that it has never applied the command. Nothing replaces an answer, because a
+ * silent or removed member may have acknowledged the command.
+ *
+ * <p>A member can restart with other code after its answer, and acknowledge a retry of the command. That retry is a new
+ * entry, so only answers for the current end of the log count.
  */
 public final class SkipSurvey implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(SkipSurvey.class);
@@ -34,18 +39,23 @@ public final class SkipSurvey implements Duty {
     private static final long WAITS = 1;
     private static final long APPLIED = 2;
     private static final long FAILED = 3;
-    private static final int COUNTS_FAILURES = 1;
+    /** The format of a query. Each release answers {@link #APPLIED} to the other formats, whose rules are weaker. */
+    private static final int COUNTS_PROOFS = 2;
+
     private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final SkipWait wait;
     private final Applier<?> applier;
     private final Inbox<?> inbox;
     private final Map<NodeId, Long> answers = new TreeMap<>();
+    /** The end of the log that each answer has repeated from its query. */
+    private final Map<NodeId, Integer> answeredEnds = new TreeMap<>();
 
     /** The command and the term of the latest record that this node has appended. */
     private LogPosition recorded = new LogPosition(0, 0);
 
     private long askedIndex;
+    private int askedEnd;
     private long askAtNanos;
     private long roundEndNanos;
     private long warnAtNanos = Long.MIN_VALUE;
@@ -67,17 +77,40 @@ public final class SkipSurvey implements Duty {
         if (notice.kind() == Kind.SKIP_QUERY) {
             long other = applier.appliedIndex() >= notice.id() ? APPLIED : BEFORE;
             long answer = own != null && own.index() == notice.id() ? answerOf(own) : other;
-            // Release 0.6.0 greets as 0.7.0 does. It skips without failures, unless a member has applied the command.
             StatePeers.send(
                     turn,
                     notice.from(),
                     Kind.SKIP,
                     notice.id(),
-                    0,
-                    notice.format() == COUNTS_FAILURES ? answer : APPLIED);
+                    (int) notice.value(),
+                    notice.format() == COUNTS_PROOFS ? answer : APPLIED);
         } else if (notice.id() == askedIndex && StatePeers.peers(turn).contains(notice.from())) {
             answers.put(notice.from(), notice.value());
+            answeredEnds.put(notice.from(), notice.format());
         }
+    }
+
+    /** Returns a hash of the end of the log, which fits into the format of an answer. */
+    private static int endOfLog(RaftStatus status) {
+        return (int) Math.floorMod(status.term() * 1_000_003 + status.lastIndex(), (long) Integer.MAX_VALUE);
+    }
+
+    /** Returns the members with a state that have left the group since this entry was appended. */
+    private static List<NodeId> leftSince(long index, Turn turn) {
+        List<NodeId> left = new ArrayList<>();
+        MembershipAt later = turn.raft().membershipAt(Long.MAX_VALUE);
+        while (later.index() >= index) {
+            MembershipAt earlier = turn.raft().membershipAt(later.index() - 1);
+            if (earlier.index() == later.index()) {
+                break;
+            }
+            List<NodeId> remaining = StatePeers.withState(later.membership());
+            StatePeers.withState(earlier.membership()).stream()
+                    .filter(member -> !remaining.contains(member))
+                    .forEach(left::add);
+            later = earlier;
+        }
+        return left;
     }
 
     @Override
@@ -93,14 +126,17 @@ public final class SkipSurvey implements Duty {
         if (askedIndex != own.index() || ends) {
             askedIndex = own.index();
             answers.clear();
+            answeredEnds.clear();
             answers.put(turn.self(), answerOf(own));
             askAtNanos = turn.nowNanos();
             roundEndNanos = turn.nowNanos() + 2 * turn.electionNanos();
         }
         if (turn.nowNanos() >= askAtNanos) {
             askAtNanos = turn.retryAtNanos();
-            StatePeers.peers(turn)
-                    .forEach(peer -> StatePeers.send(turn, peer, Kind.SKIP_QUERY, own.index(), COUNTS_FAILURES, 0));
+            askedEnd = endOfLog(turn.status());
+            for (NodeId peer : StatePeers.peers(turn)) {
+                StatePeers.send(turn, peer, Kind.SKIP_QUERY, own.index(), COUNTS_PROOFS, askedEnd);
+            }
         }
         return askAtNanos;
     }
@@ -125,26 +161,28 @@ public final class SkipSurvey implements Duty {
         }
         LogPosition attempt = new LogPosition(own.index(), status.term());
         List<NodeId> missing = new ArrayList<>(membersThat(answer -> answer != FAILED, turn));
-        // A replacement gets its vote only after the command, so its failure stands for the silent member.
-        missing.removeIf(member -> ends
-                && !answers.containsKey(member)
-                && turn.members().promotions().containsValue(member));
+        missing.addAll(leftSince(own.index(), turn));
         boolean agreed = missing.isEmpty();
         // A second record would stop the members that have passed the first. So all earlier terms must be searched.
         boolean isFirst = searched && !recorded.equals(attempt);
         if (agreed && isFirst && status.leads() && inbox.restore() == null) {
-            turn.step(new Event.Reserve(true));
-            turn.step(own.append());
-            recorded = turn.status().lastIndex() > status.lastIndex() ? attempt : recorded;
-            turn.step(new Event.Reserve(false));
+            int end = endOfLog(status);
+            if (StatePeers.peers(turn).stream().allMatch(peer -> answeredEnds.getOrDefault(peer, -1) == end)) {
+                turn.step(new Event.Reserve(true));
+                turn.step(own.append());
+                recorded = turn.status().lastIndex() > status.lastIndex() ? attempt : recorded;
+                turn.step(new Event.Reserve(false));
+            } else if (!answeredEnds.containsValue(end) && answeredEnds.containsValue(askedEnd)) {
+                askAtNanos = turn.nowNanos();
+            }
         } else if (ends && !agreed && turn.nowNanos() >= warnAtNanos) {
             warnAtNanos = turn.nowNanos() + WARNING_NANOS;
             LOG.warn(
-                    inGroup("node {} cannot skip the command at index {} yet: {} do not wait there after a failure,"
-                            + " and {} have applied it. If a member has applied it, remove skipEntries and run code"
-                            + " that applies it. Otherwise restart these members with the same skipEntries, and"
-                            + " once more if they fail. If one is lost, replace or remove it,"
-                            + " which can lose a command that only it has acknowledged"),
+                    inGroup("node {} cannot skip the command at index {} yet: {} have not proven that they never"
+                            + " applied it, and {} have applied it or run an earlier release. Restart the missing"
+                            + " members with the same skipEntries, and once more if they fail. If one has applied it,"
+                            + " is lost or removed, or fails without offering the skip, it may have acknowledged the"
+                            + " command: remove skipEntries, and run code that applies it"),
                     turn.self(),
                     own.index(),
                     missing,

@@ -60,6 +60,7 @@ final class Shutdown<R> {
         if (runners.isEmpty()) {
             Optional.ofNullable(parts.journal().sharedRunner()).ifPresent(WorkerRunner::stop);
             parts.loop().closed();
+            writeLastProof();
         }
         runners.forEach(this::await);
     }
@@ -72,20 +73,24 @@ final class Shutdown<R> {
             }
         } else if (!ended) {
             abandon(worker, runner);
-        } else if (worker == parts.journal()) {
-            writeLastCheckpoint();
+        } else if (worker == parts.journal() && parts.journal().needsLastCheckpoint()) {
+            write(parts.journal()::writeLastCheckpoint);
+        } else if (worker == parts.applier()) {
+            writeLastProof();
         }
     }
 
+    private void writeLastProof() {
+        long lastIndex = parts.standing().status().raft().lastIndex();
+        Optional.ofNullable(parts.applier().lastProof(lastIndex)).ifPresent(this::write);
+    }
+
     /** Uses a thread of its own, because the disk may hang, and an interrupt of the caller would close the file. */
-    private void writeLastCheckpoint() {
-        if (!parts.journal().needsLastCheckpoint()) {
-            return;
-        }
+    private void write(Runnable task) {
         CompletableFuture<Boolean> written = new CompletableFuture<>();
         Thread thread = new Thread(
                 () -> {
-                    GroupScope.run(parts.callbacks().group(), parts.journal()::writeLastCheckpoint);
+                    GroupScope.run(parts.callbacks().group(), task);
                     written.complete(true);
                 },
                 "jangada-" + parts.self() + "-checkpoint");

@@ -56,6 +56,8 @@ final class CarelessNode extends VirtualNode {
     String skipEntries = "";
     boolean fixed;
     boolean sessions;
+    /** The last entry that any run of this member has applied. */
+    long everApplied;
 
     @Nullable
     LocalNode<?> node;
@@ -247,10 +249,8 @@ final class CarelessNode extends VirtualNode {
     }
 
     private void inspect(LocalNode<?> running) {
-        // Without a data folder, a failure counts as long as the operator keeps its code.
-        if (run.hasFolders) {
-            run.commandFailures.applied(id, running.status().appliedIndex(), lines, run.clock.now());
-        }
+        everApplied = Math.max(everApplied, running.status().appliedIndex());
+        run.commandFailures.applied(id, running.status().appliedIndex(), lines, run.clock.now());
         if (fixed && skipEntries.isEmpty()) {
             appliedAtNanos.putIfAbsent(running.status().appliedIndex(), run.clock.now());
         } else if (!skipEntries.isEmpty()) {
@@ -304,8 +304,11 @@ final class CarelessNode extends VirtualNode {
                         .join();
     }
 
-    /** Kills the node and its client. */
+    /** Kills the node and its client, often after a clean close. */
     void close() {
+        if (node != null && run.releases.chance(0.7)) {
+            node.close();
+        }
         kill();
         if (clientProcess != null) {
             clientProcess.kill();

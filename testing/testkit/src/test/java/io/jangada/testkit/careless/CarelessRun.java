@@ -38,6 +38,8 @@ import java.util.stream.Stream;
 /** Three members with a careless state machine, faults, and an operator who follows the advice in errors. */
 final class CarelessRun {
     static final String TEMPORARY = "Input/output error";
+    private static final int NEVER = Integer.MAX_VALUE;
+    private static final String IMPOSSIBLE = "A skip is impossible";
     private static final Pattern SETTING = Pattern.compile("-Djangada.skipEntries=([\\w,-]+)");
 
     final Scheduler clock = new Scheduler();
@@ -46,6 +48,9 @@ final class CarelessRun {
     final List<CarelessNode> nodes = new ArrayList<>();
     final Set<String> events = new TreeSet<>();
     final SimRandom random;
+    /** The random stream for bad releases and clean closes. */
+    final SimRandom releases;
+
     final VirtualNetwork network;
     final Path folder;
     final boolean sessions;
@@ -57,9 +62,13 @@ final class CarelessRun {
     private final List<String> trace = new ArrayList<>();
     private final Map<NodeId, String> lastErrors = new HashMap<>();
     private final Map<LogPosition, Set<NodeId>> skipRecords = new HashMap<>();
+    private final Set<Long> recordedIndexes = new HashSet<>();
     private final Set<String> failures = new HashSet<>();
     private final Map<String, Integer> failuresLeft = new HashMap<>();
     private final long maxDelayNanos;
+    /** The step from which the members get a release that fails at commands which the previous one applies. */
+    private final int badReleaseStep;
+
     private long lastId = 3;
     private long linksChangedNanos;
     private int commands;
@@ -68,8 +77,10 @@ final class CarelessRun {
     CarelessRun(long seed, Path folder) {
         this.folder = folder;
         random = new SimRandom(seed);
+        releases = new SimRandom(~seed);
+        badReleaseStep = seed % 3 == 0 ? releases.below(120) : NEVER;
         sessions = random.chance(0.5);
-        hasFolders = seed % 4 != 0;
+        hasFolders = seed % 8 != 0;
         kind = random.pick(List.of(0, 1, 2));
         policy = new SnapshotPolicy(random.pick(List.of(4, 15, 1_000)), 1 << 20);
         limits = random.chance(0.3) ? Limits.DEFAULT.withMaxAppendBytes(200) : Limits.DEFAULT;
@@ -91,6 +102,10 @@ final class CarelessRun {
         }
         if (sessions || has(Mistake.LIVE_FILE_IN_FOLDER) || has(Mistake.SYMBOLIC_LINK)) {
             mistakes.remove(Mistake.LIVE_FILE);
+        }
+        if (badReleaseStep != NEVER) {
+            mistakes.add(Mistake.POISON);
+            mistakes.removeAll(Set.of(Mistake.PARTIAL_FIX, Mistake.TEMPORARY_FAILURE));
         }
     }
 
@@ -139,6 +154,7 @@ final class CarelessRun {
         first.voters().forEach(id -> nodes.add(new CarelessNode(this, id, first)));
         try {
             nodes.get(0).fixed = has(Mistake.POISON) && makes(Mistake.PARTIAL_FIX);
+            nodes.forEach(each -> each.fixed |= badReleaseStep != NEVER);
             nodes.forEach(CarelessNode::restart);
             if (has(Mistake.MEMBER_CLOCK_BEHIND)) {
                 events.add("MEMBER_CLOCK_BEHIND");
@@ -148,18 +164,7 @@ final class CarelessRun {
             requireService();
             network.startFaults();
             for (int step = 0; step < 150 && checks.violation.isEmpty(); step++) {
-                CarelessNode chosen = random.pick(nodes);
-                while (random.chance(0.3)) {
-                    chosen.propose(nextCommand());
-                }
-                if (random.chance(0.03)) {
-                    snapshotUnderLoad(chosen);
-                }
-                if (random.chance(0.1)) {
-                    disturb(chosen);
-                }
-                random.pick(nodes).read();
-                pass(100);
+                step(step);
             }
             network.endFaults();
             nodes.forEach(each -> network.heal(each.id));
@@ -181,6 +186,35 @@ final class CarelessRun {
         }
     }
 
+    private void step(int number) {
+        CarelessNode chosen = random.pick(nodes);
+        while (random.chance(0.3)) {
+            chosen.propose(nextCommand());
+        }
+        if (random.chance(0.03)) {
+            snapshotUnderLoad(chosen);
+        }
+        if (random.chance(0.1)) {
+            disturb(chosen);
+        }
+        if (number >= badReleaseStep && !events.contains("PARTIAL_FIX") && releases.chance(0.1)) {
+            nodes.stream().filter(each -> each.fixed).findFirst().ifPresent(this::deployBadRelease);
+        }
+        random.pick(nodes).read();
+        pass(100);
+    }
+
+    /** The last member with the previous release can lose its disk, after it alone has acknowledged a command. */
+    private void deployBadRelease(CarelessNode member) {
+        boolean isLast = nodes.stream().filter(each -> each.fixed).count() == 1;
+        CarelessNode next = isLast && releases.chance(0.4) ? replace(member) : member;
+        next.close();
+        next.fixed = false;
+        if (checks.acknowledged.stream().anyMatch(command -> command.startsWith("poison"))) {
+            events.add("bad release after an acknowledgement");
+        }
+    }
+
     private void snapshotUnderLoad(CarelessNode chosen) {
         chosen.takeSnapshot();
         for (int i = 0; i < 6; i++) {
@@ -195,6 +229,9 @@ final class CarelessRun {
                 skipRecords.computeIfAbsent(new LogPosition(record.index(), record.term()), key -> new HashSet<>());
         long sinceNanos = clock.now() - 1_000_000_000;
         boolean decides = status.leads() && holders.isEmpty();
+        if (decides) {
+            recordedIndexes.add(command);
+        }
         if (decides && status.membership().index() < record.index()) {
             Set<NodeId> failed = commandFailures.membersAt(command, clock.now());
             checks.require(
@@ -320,6 +357,9 @@ final class CarelessRun {
         next.skipEntries = old.skipEntries;
         nodes.set(nodes.indexOf(old), next);
         trace(next.id + " replaces " + old.id);
+        if (poisons > 0) {
+            events.add("skip refused");
+        }
         return next;
     }
 
@@ -328,6 +368,10 @@ final class CarelessRun {
         Matcher setting = SETTING.matcher(error);
         String previous = stopped.skipEntries;
         stopped.skipEntries = setting.find() ? setting.group(1) : previous;
+        checks.require(
+                !error.contains("you can skip") || commandFailures.latestIndex(stopped.id) > stopped.everApplied,
+                "NoNeedlessSkip",
+                stopped.id + " offers to skip an entry that it has applied");
         if (error.contains(TEMPORARY)) {
             checks.require(error.contains("First restart only this node"), "NoNeedlessSkip", error);
             List<String> added = codesIn(stopped.skipEntries)
@@ -346,12 +390,31 @@ final class CarelessRun {
             if (error.equals(lastErrors.put(stopped.id, error)) && previous.equals(stopped.skipEntries)) {
                 replace(stopped);
             }
+        } else if (error.contains(IMPOSSIBLE)) {
+            events.add("skip refused");
+            checks.require(!checks.committedPoison.isEmpty() && !stopped.fixed, "NoNeedlessStop", error);
+            // The operator tries each code that any member has offered.
+            stopped.skipEntries = allCodes().collect(Collectors.joining(","));
         } else {
             // A member that got the setting before it reached the command tries it once.
             boolean isNew = failures.add(stopped.id + error) || !previous.equals(stopped.skipEntries);
             checks.require(!checks.committedPoison.isEmpty() && !stopped.fixed && isNew, "NoNeedlessStop", error);
         }
         stopped.close();
+    }
+
+    private Stream<String> allCodes() {
+        return nodes.stream().flatMap(each -> codesIn(each.skipEntries)).distinct();
+    }
+
+    /** Deploys corrected code, and keeps only the codes of the commands for which a leader has decided a skip. */
+    private void correctCode() {
+        String kept = allCodes()
+                .filter(code -> code.contains("-") && recordedIndexes.contains(Long.valueOf(code.split("-", -1)[1])))
+                .collect(Collectors.joining(","));
+        events.add("PARTIAL_FIX");
+        deploy();
+        nodes.forEach(each -> each.skipEntries = kept);
     }
 
     private void pass(long millis) {
@@ -392,7 +455,9 @@ final class CarelessRun {
     /** Requires that each member executes a command, and that all then have the same state. */
     private void requireService() {
         for (int attempt = 0; attempt < 1_000 && checks.violation.isEmpty(); attempt++) {
-            if (attempt == 40 && events.contains("PARTIAL_FIX")) {
+            if (attempt == 20 && (events.contains("skip refused") || badReleaseStep != NEVER)) {
+                correctCode();
+            } else if (attempt == 40 && events.contains("PARTIAL_FIX")) {
                 // The others wait because one member has applied the command. Their warning advises this.
                 deploy();
             }

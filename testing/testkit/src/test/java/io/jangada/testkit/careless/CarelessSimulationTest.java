@@ -55,6 +55,8 @@ public class CarelessSimulationTest {
                     .containsAll(Stream.of(Mistake.values()).map(Mistake::name).toList())
                     .contains(
                             "hasty skip",
+                            "bad release after an acknowledgement",
+                            "skip refused",
                             "skipped 1",
                             "skipped 2",
                             "stopped after applying",

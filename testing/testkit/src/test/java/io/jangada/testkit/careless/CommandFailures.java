@@ -15,8 +15,15 @@ final class CommandFailures {
     private record Failure(NodeId member, long index, String command) {}
 
     private final Map<Failure, Long> endNanos = new HashMap<>();
+    private final Map<NodeId, Long> latestIndexes = new HashMap<>();
+
+    /** Returns the index of the latest failure of a member. */
+    long latestIndex(NodeId member) {
+        return latestIndexes.getOrDefault(member, 0L);
+    }
 
     void failed(NodeId member, long index, String command) {
+        latestIndexes.put(member, index);
         endNanos.put(new Failure(member, index, command), Long.MAX_VALUE);
     }
 
