@@ -1,5 +1,6 @@
 package io.jangada;
 
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
@@ -44,6 +45,8 @@ final class CatalogLog implements Closeable {
     private long baseIndex;
     private long lastIndex;
     private long sequence;
+    /** The failure that has interrupted a change. Later entries would take the place of its twins. */
+    private @Nullable IOException interruption;
 
     /**
      * The entries of a log.
@@ -165,6 +168,9 @@ final class CatalogLog implements Closeable {
      * damage hits them.
      */
     void append(List<byte[]> listings) throws IOException {
+        // A full disk must reject the change before its first write.
+        log.allocate(2L * FILLER.length
+                + listings.stream().mapToLong(each -> 2L * (each.length + 64)).sum());
         int distance = listings.size() + 1;
         List<byte[]> first = new ArrayList<>();
         List<byte[]> twins = new ArrayList<>();
@@ -195,7 +201,15 @@ final class CatalogLog implements Closeable {
         List<Entry> entries = new ArrayList<>();
         payloads.forEach(payload -> entries.add(Entry.command(lastIndex + entries.size() + 1, TERM, payload)));
         HardState term = new HardState(TERM, NodeId.NONE);
-        log.write(new WriteBatch(++sequence, term, base, WriteBatch.KEEP_ALL, entries, promised, fate));
+        if (interruption != null) {
+            throw new IOException("Cannot change the list of groups. Restart the host", interruption);
+        }
+        try {
+            log.write(new WriteBatch(++sequence, term, base, WriteBatch.KEEP_ALL, entries, promised, fate));
+        } catch (DiskFullException e) {
+            interruption = e;
+            throw e;
+        }
         lastIndex += entries.size();
     }
 

@@ -65,9 +65,17 @@ final class GroupCatalog implements Closeable {
     static GroupCatalog open(Disk disk, LogIdentity owner, LogOptions ofGroups, Resources opened) throws IOException {
         int segmentBytes = Math.min(ofGroups.segmentBytes(), MAX_SEGMENT_BYTES);
         LogOptions options = new LogOptions(segmentBytes, 4 << 10, 0, ofGroups.folderIds(), Runnable::run, 0);
-        GroupCatalog catalog = new GroupCatalog(SegmentedLog.openCatalog(disk, owner, options));
+        GroupCatalog catalog = StoreSettings.whenSpaceAllows(disk, () -> {
+            GroupCatalog attempt = new GroupCatalog(SegmentedLog.openCatalog(disk, owner, options));
+            try {
+                attempt.load(disk.location());
+                return attempt;
+            } catch (IOException | RuntimeException e) {
+                attempt.close();
+                throw e;
+            }
+        });
         opened.add(catalog);
-        catalog.load(disk.location());
         return catalog;
     }
 

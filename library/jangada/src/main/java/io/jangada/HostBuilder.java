@@ -14,6 +14,7 @@ import io.jangada.node.WorkerPool;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SharedLog;
+import io.jangada.storage.disk.Disk;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
@@ -224,7 +225,7 @@ public final class HostBuilder {
             LogOptions logs = logOptions(environment);
             GroupCatalog catalog =
                     GroupCatalog.open(environment.openCatalog(), new LogIdentity(endpoint.cluster, self), logs, opened);
-            SharedLog log = SharedLog.open(environment.openLog(), new LogIdentity(endpoint.cluster, self), logs);
+            SharedLog log = openLog(environment.openLog(), new LogIdentity(endpoint.cluster, self), logs);
             opened.add(log);
             environment.opened(log);
             HostStores stores = new HostStores(log, environment);
@@ -311,6 +312,10 @@ public final class HostBuilder {
             throw StoreSettings.missingFolder();
         }
         return new SystemEnvironment(folder, new ConcurrentHashMap<>(), WorkerPool.start("jangada-" + self, threads));
+    }
+
+    private static SharedLog openLog(Disk disk, LogIdentity owner, LogOptions options) throws IOException {
+        return StoreSettings.whenSpaceAllows(disk, () -> SharedLog.open(disk, owner, options));
     }
 
     private LogOptions logOptions(HostEnvironment environment) {

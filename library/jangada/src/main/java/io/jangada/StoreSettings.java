@@ -3,6 +3,7 @@ package io.jangada;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.internal.GroupErrors;
+import io.jangada.api.internal.SpaceWait;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.storage.LogIdentity;
@@ -14,10 +15,12 @@ import io.jangada.storage.SnapshotOptions;
 import io.jangada.storage.device.MemoryDisk;
 import io.jangada.storage.device.RealDisk;
 import io.jangada.storage.disk.Disk;
+import io.jangada.storage.file.FileNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** The settings for the log and the snapshots of a node. */
 final class StoreSettings {
@@ -119,13 +122,27 @@ final class StoreSettings {
         return new Stores(log, snapshots, folder);
     }
 
+    /** Opens a log. If its recovery needs space on a full disk, waits for that. A new log fails instead. */
+    static <T> T whenSpaceAllows(Disk folder, SpaceWait.Attempt<T> open) throws IOException {
+        boolean hasData = folder.list().contains(FileNames.IDENTITY);
+        return SpaceWait.repeat(open, full -> {
+            if (hasData) {
+                LoggerFactory.getLogger(StoreSettings.class)
+                        .warn("the start waits until {} has free space: {}", folder.location(), full.getMessage());
+            }
+            return hasData;
+        });
+    }
+
     private Storage openFolder(@Nullable Disk folder, StoreOwner owner, Resources opened) throws IOException {
         if (folder == null) {
             throw missingFolder();
         }
         Storage log = host != null
                 ? host.log().open(owner.group(), folder, logOptions.reserveBytes())
-                : SegmentedLog.open(folder, new LogIdentity(owner.cluster(), owner.node()), logOptions);
+                : whenSpaceAllows(
+                        folder,
+                        () -> SegmentedLog.open(folder, new LogIdentity(owner.cluster(), owner.node()), logOptions));
         opened.add(log::close);
         if (customLog != null && log.recovered().hardState().term() > 0) {
             throw new IOException("Cannot use logStore() with " + folder.location() + ": the node would lose the log in"

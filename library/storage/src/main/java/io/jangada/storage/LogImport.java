@@ -37,7 +37,6 @@ final class LogImport {
         // If recovery needs a new segment, a small one is enough.
         LogOptions small = new LogOptions(32 << 10, 4 << 10, 0, options.folderIds(), Runnable::run, 0);
         try (SegmentedLog source = SegmentedLog.open(folder, LogIdentity.of(target.owner()), small)) {
-            // A write to a full disk would fail the log of all groups.
             long neededBytes = source.liveBytes() + 2L * options.segmentBytes();
             if (target.usableBytes() < neededBytes) {
                 throw new IOException("Cannot move the log in " + folder.location() + " to " + target.location()
@@ -45,14 +44,16 @@ final class LogImport {
                         + " are free. Free space there");
             }
             ReplicaLog replica =
-                    target.call(writer -> writer.create(group, source.folder().folderId()));
+                    target.callWithSpace(writer -> 1, writer -> writer.create(group, source.folder().folderId()));
             try {
                 new LogImport(target, source, replica).copy();
+                target.callWithSpace(
+                        writer -> 3 + writer.syncsForStart(replica),
+                        writer -> writer.prepareStart(writer.publish(replica)));
             } catch (IOException | RuntimeException e) {
                 discard(target, replica, e);
                 throw e;
             }
-            target.change(writer -> writer.prepareStart(writer.publish(replica)));
             LOG.info("moved the log of group {} from {} to {}", group, folder.location(), target.location());
             return replica;
         }
@@ -110,7 +111,7 @@ final class LogImport {
         for (Salvage part : state.salvage()) {
             copy(part);
         }
-        target.change(writer -> writer.appendCheckpoint(replica, source.recoveredCommitIndex()));
+        target.callWithSpace(writer -> 1, writer -> writer.appendCheckpoint(replica, source.recoveredCommitIndex()));
     }
 
     private void copy(Salvage part) throws IOException {

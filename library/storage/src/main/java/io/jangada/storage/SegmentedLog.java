@@ -1,6 +1,7 @@
 package io.jangada.storage;
 
 import io.jangada.api.StorageSpace;
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogState;
@@ -29,7 +30,7 @@ import java.util.function.LongSupplier;
  * A write-ahead log in a folder of segment files. {@code docs/internals/formats/log.md} describes the format.
  *
  * <p>Entries are readable after {@link #write} and durable after {@link #sync}. If either of them fails, all later
- * calls fail with the same cause until the log is opened again.
+ * calls fail with the same cause until the log is opened again, except after a {@link DiskFullException}.
  */
 public final class SegmentedLog implements Storage {
     private final LogFailure failure;
@@ -145,12 +146,35 @@ public final class SegmentedLog implements Storage {
         return space.check();
     }
 
-    @Override
-    public void write(WriteBatch batch) throws IOException {
+    /**
+     * Secures the disk space for writes of this total length.
+     *
+     * @throws DiskFullException if that space is missing; the log stays usable
+     */
+    public void allocate(long bytes) throws IOException {
+        allocate(List.of(), bytes);
+    }
+
+    private void allocate(List<Entry> entries, long otherBytes) throws IOException {
         checkOpen();
         try {
-            writer.append(batch);
+            writer.allocate(entries, otherBytes);
+        } catch (DiskFullException e) {
+            throw e;
         } catch (IOException | RuntimeException | Error e) {
+            failure.set(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public void write(WriteBatch batch) throws IOException {
+        allocate(batch.entries(), 0);
+        try {
+            writer.append(batch);
+        } catch (IOException e) {
+            throw failure.fatal(e);
+        } catch (RuntimeException | Error e) {
             failure.set(e);
             throw e;
         }
@@ -159,9 +183,14 @@ public final class SegmentedLog implements Storage {
     @Override
     public boolean writeCheckpoint(long commitIndex) throws IOException {
         checkOpen();
+        if (writer.needsCheckpoint(commitIndex)) {
+            allocate(0);
+        }
         try {
             return writer.appendCheckpoint(commitIndex);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException e) {
+            throw failure.fatal(e);
+        } catch (RuntimeException | Error e) {
             failure.set(e);
             throw e;
         }
@@ -178,7 +207,9 @@ public final class SegmentedLog implements Storage {
         try {
             writer.sync();
             reader.closeBefore(writer.firstSegment());
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException e) {
+            throw failure.fatal(e);
+        } catch (RuntimeException | Error e) {
             failure.set(e);
             throw e;
         }

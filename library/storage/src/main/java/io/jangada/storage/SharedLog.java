@@ -3,6 +3,7 @@ package io.jangada.storage;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.core.model.Entry;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.disk.Disk;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,8 +107,7 @@ public final class SharedLog implements Closeable {
         try {
             SharedLog log = new SharedLog(raised.openFolder(disk, identity, FolderKind.SHARED), raised, folderLock);
             opened = log;
-            // Proves the last write of the previous run durable.
-            log.change(SharedWriter::sync);
+            log.proveLastRun();
             return log;
         } catch (IOException | RuntimeException | Error e) {
             try {
@@ -115,6 +116,18 @@ public final class SharedLog implements Closeable {
                 e.addSuppressed(closing);
             }
             throw e;
+        }
+    }
+
+    /** Proves the last write of the previous run durable. On a full disk, the next checkpoint does that. */
+    private void proveLastRun() throws IOException {
+        try {
+            callWithSpace(locked -> 1, locked -> {
+                locked.sync();
+                return true;
+            });
+        } catch (DiskFullException e) {
+            LOG.warn("the disk of the log in {} is full. Its groups wait until you free some space", location());
         }
     }
 
@@ -207,13 +220,23 @@ public final class SharedLog implements Closeable {
             SpaceMonitor space = new SpaceMonitor(files.disk(), options.segmentBytes(), reserveBytes, files.spares());
             ReplicaLog.Start start = unopened.remove(replica);
             if (start == null || replica.isDamaged() || !start.state().salvage().isEmpty()) {
-                start = call(locked -> locked.prepareStart(replica));
+                start = prepareStart(replica);
             }
             checkOpen();
             replicas.put(group, replica);
             return new SharedLogView(this, replica, start, folder, space);
         } catch (IOException | RuntimeException | Error e) {
             release(group);
+            throw e;
+        }
+    }
+
+    private ReplicaLog.Start prepareStart(ReplicaLog replica) throws IOException {
+        try {
+            return callWithSpace(locked -> locked.syncsForStart(replica), locked -> locked.prepareStart(replica));
+        } catch (DiskFullException e) {
+            // The next attempt must not create a second replica.
+            replicas.put(replica.group(), replica);
             throw e;
         }
     }
@@ -228,7 +251,9 @@ public final class SharedLog implements Closeable {
                 LogFolder.deleteLog(folder);
             }
             // The lock is released before the syncs, so that concurrent creations and the journal share them.
-            return known != null ? known : call(locked -> locked.publish(locked.create(group, random().getAsLong())));
+            return known != null
+                    ? known
+                    : callWithSpace(locked -> 1, locked -> locked.publish(locked.create(group, random().getAsLong())));
         }
         if (known == null || !LogImport.hasCopied(this, known, folder)) {
             if (known != null) {
@@ -271,7 +296,10 @@ public final class SharedLog implements Closeable {
     }
 
     void remove(ReplicaLog replica) throws IOException {
-        change(locked -> locked.remove(replica));
+        callWithSpace(locked -> 2, locked -> {
+            locked.remove(replica);
+            return true;
+        });
         replicas.remove(replica.group(), replica);
         unopened.remove(replica);
         afterRemoval.run();
@@ -294,6 +322,7 @@ public final class SharedLog implements Closeable {
         try {
             checkOpen();
             WriteBatch batch = replica.head().checked(requested);
+            allocate(batch.entries(), 1);
             replica.addMemberships(batch.entries());
             runOrFail(locked -> {
                 locked.append(replica, batch);
@@ -322,10 +351,43 @@ public final class SharedLog implements Closeable {
         }
     }
 
+    /**
+     * As {@link #call}, for an operation that needs the disk space of some syncs.
+     *
+     * @throws DiskFullException if that space is missing; the operation has not run, and the log stays usable
+     */
+    <T> T callWithSpace(ToIntFunction<SharedWriter> syncs, Operation<T> operation) throws IOException {
+        lock.lock();
+        try {
+            checkOpen();
+            int count = syncs.applyAsInt(writer);
+            if (count > 0) {
+                allocate(List.of(), count);
+            }
+            return runOrFail(operation);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Secures the disk space for these entries and syncs. The caller has the lock. */
+    private void allocate(List<Entry> entries, int syncs) throws IOException {
+        try {
+            writer.allocate(entries, syncs);
+        } catch (DiskFullException e) {
+            throw e;
+        } catch (IOException | RuntimeException | Error e) {
+            failure.set(e);
+            throw e;
+        }
+    }
+
     private <T> T runOrFail(Operation<T> operation) throws IOException {
         try {
             return operation.run(writer);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException e) {
+            throw failure.fatal(e);
+        } catch (RuntimeException | Error e) {
             failure.set(e);
             throw e;
         }

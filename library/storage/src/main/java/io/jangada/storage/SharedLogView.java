@@ -1,6 +1,7 @@
 package io.jangada.storage;
 
 import io.jangada.api.StorageSpace;
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogState;
@@ -19,7 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * The log of one group in a {@link SharedLog}. It has no files and no buffers of its own.
  *
- * <p>If a write or sync fails, all later calls of this view fail. A failure of the disk affects all views.
+ * <p>If a write or sync fails, all later calls of this view fail. A failure of the disk affects all views, except a
+ * {@link DiskFullException}.
  */
 public final class SharedLogView implements Storage {
     private final SharedLog log;
@@ -83,6 +85,8 @@ public final class SharedLogView implements Storage {
                 folder.sync(); // see SnapshotRecovery.run
             }
             log.append(replica, batch);
+        } catch (DiskFullException e) {
+            throw e;
         } catch (IOException | RuntimeException | Error e) {
             failure.set(e);
             throw e;
@@ -92,7 +96,9 @@ public final class SharedLogView implements Storage {
     @Override
     public boolean writeCheckpoint(long commitIndex) throws IOException {
         checkOpen();
-        return log.call(writer -> writer.appendCheckpoint(replica, commitIndex));
+        return log.callWithSpace(
+                writer -> writer.needsCheckpoint(replica, commitIndex) ? 1 : 0,
+                writer -> writer.appendCheckpoint(replica, commitIndex));
     }
 
     /** Makes the writes of all groups durable, unless those of this group already are. */

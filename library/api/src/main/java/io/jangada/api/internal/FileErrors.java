@@ -1,5 +1,6 @@
 package io.jangada.api.internal;
 
+import io.jangada.api.spi.DiskFullException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -10,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Names the cause and the remedy of a failed file operation. Java's message is often only the path. */
@@ -49,6 +51,20 @@ public final class FileErrors {
             }
         }
         return message;
+    }
+
+    /** Returns whether this failure or one of its causes reports a full disk or an exceeded quota. */
+    public static boolean isDiskFull(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+            if (cause instanceof DiskFullException
+                    || REMEDIES.entrySet().stream()
+                            .anyMatch(known -> known.getValue().equals(FULL)
+                                    && text.contains(known.getKey().toLowerCase(Locale.ROOT)))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Removes the final period, and Java's text for a denied file, which the remedy repeats. */

@@ -61,11 +61,14 @@ public final class FolderLock implements Closeable {
     public static FolderLock takeWithPid(Path file) throws IOException {
         FolderLock lock = take(file);
         try {
-            requireNonNull(lock.channel).truncate(0);
-            lock.channel.write(
-                    StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"), 0);
+            String pid = ProcessHandle.current().pid() + "\n";
+            requireNonNull(lock.channel).write(StandardCharsets.US_ASCII.encode(pid), 0);
+            lock.channel.truncate(pid.length());
             return lock;
         } catch (IOException e) {
+            if (FileErrors.isDiskFull(e)) {
+                return lock; // Only messages need the id.
+            }
             lock.close();
             throw e;
         }

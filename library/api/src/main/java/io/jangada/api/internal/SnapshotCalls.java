@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.BufferedInputStream;
@@ -102,7 +103,7 @@ public record SnapshotCalls(Path home, boolean shares) {
                 if (call.shares || file.path().isEmpty()) {
                     given.add(file);
                 } else {
-                    copies = copies == null ? call.newFolder() : copies;
+                    copies = copies == null ? SpaceWait.repeat(call::newFolder, full -> true) : copies;
                     given.add(new CopyOnDemand(file, copies.resolve(Integer.toString(given.size()))));
                 }
             }
@@ -134,14 +135,25 @@ public record SnapshotCalls(Path home, boolean shares) {
         @Override
         public synchronized Optional<Path> path() {
             try {
-                if (!Files.exists(copy)) {
-                    PrivateFiles.linkOrCopy(file, copy, false);
-                    DurableFiles.syncFile(copy);
-                }
-                return Optional.of(copy);
+                return Optional.of(Files.exists(copy) ? copy : SpaceWait.repeat(this::newCopy, full -> true));
+            } catch (IOException e) {
+                throw new UncheckedIOException(FileErrors.explained("Cannot copy " + name() + " to " + copy, e), e);
+            }
+        }
+
+        private Path newCopy() throws IOException {
+            // An attempt that must fail would take the last space from the log.
+            long usable = FileErrors.nearestExisting(copy).toFile().getUsableSpace();
+            if (usable > 0 && usable < sizeBytes()) {
+                throw new DiskFullException("only " + usable + " bytes are free");
+            }
+            try {
+                PrivateFiles.linkOrCopy(file, copy, false);
+                DurableFiles.syncFile(copy);
+                return copy;
             } catch (IOException e) {
                 FolderTree.deleteIfPossible(copy);
-                throw new UncheckedIOException(FileErrors.explained("Cannot copy " + name() + " to " + copy, e), e);
+                throw e;
             }
         }
     }

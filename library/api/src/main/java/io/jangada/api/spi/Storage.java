@@ -16,6 +16,9 @@ import java.util.List;
  * <p>If {@code write} or {@code sync} throws an exception, the storage rejects every further call except
  * {@link #close}. After a failed fsync, the operating system can report success for data that never reached the disk.
  * So only a restart, which reads the disk, shows what is durable.
+ *
+ * <p>The only exception is a {@link DiskFullException} of {@code write} or {@code writeCheckpoint}. The node then syncs
+ * the earlier batches, and repeats the call later.
  */
 public interface Storage extends AutoCloseable {
 

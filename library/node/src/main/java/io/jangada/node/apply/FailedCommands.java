@@ -34,7 +34,9 @@ final class FailedCommands {
 
     /** Records a failure, unless the call has only blocked and its batch has ended meanwhile. */
     synchronized void add(long index, String code) {
-        if (index > appliedIndex && marks.write(PREFIX + code, true)) {
+        if (index > appliedIndex) {
+            // A file that a full disk takes later must be deleted too.
+            marks.write(PREFIX + code, true);
             codes.put(index, code);
         }
     }

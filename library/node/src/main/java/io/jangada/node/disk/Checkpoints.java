@@ -64,8 +64,9 @@ final class Checkpoints {
         if (!planned || nowNanos - dueNanos < 0) {
             return false;
         }
+        boolean written = write(committed, nowNanos);
         planned = false;
-        return write(committed, nowNanos);
+        return written;
     }
 
     /** Plans a checkpoint if the commit index has changed. Called at the end of a step without batches. */
@@ -87,9 +88,10 @@ final class Checkpoints {
     }
 
     private boolean write(long committed, long nowNanos) throws IOException {
+        boolean written = storage.writeCheckpoint(committed);
         writtenIndex = committed;
         writtenAtNanos = nowNanos;
-        return storage.writeCheckpoint(committed);
+        return written;
     }
 
     /** Returns the time of the planned checkpoint, or {@code Long.MAX_VALUE}. */

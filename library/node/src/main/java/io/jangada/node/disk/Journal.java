@@ -4,6 +4,7 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.StorageSpace;
 import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.WriteBatch;
@@ -29,11 +30,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A failed write or sync is final. The journal reports it and writes nothing more, because after a failed fsync the
  * kernel may have discarded the data, and a second fsync could succeed without it.
+ *
+ * <p>If the storage cannot allocate the space for a write, it has written nothing. The journal then reports a full
+ * disk, and tries again. The core treats the waiting batches like those of a disk that hangs.
  */
 public final class Journal extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
     private static final long SPACE_INTERVAL_BUSY_NANOS = 100_000_000;
     private static final long SPACE_INTERVAL_IDLE_NANOS = 1_000_000_000;
+    private static final long FULL_RETRY_NANOS = 200_000_000;
+    /** The reserve in the report of a full storage that does not measure its space. */
+    private static final long MIN_RESERVE_BYTES = 4 << 10;
 
     private final Storage storage;
     private final Inbox<?> inbox;
@@ -47,6 +54,11 @@ public final class Journal extends SignalledWorker {
     private boolean failed;
     /** The last batch that the current step has written, or 0. */
     private long lastWritten;
+
+    /** The batch that waits for disk space, before those in the queue. */
+    private @Nullable WriteBatch waiting;
+    /** True if the current step has found no space for a batch or a checkpoint. */
+    private boolean full;
 
     private boolean needsSync;
     private StorageSpace space = StorageSpace.UNLIMITED;
@@ -108,7 +120,7 @@ public final class Journal extends SignalledWorker {
 
     /** Returns whether {@link #writeLastCheckpoint} has anything to write. Call it after the last step. */
     public boolean needsLastCheckpoint() {
-        return !failed && checkpoints.isOutstanding();
+        return !failed && waiting == null && checkpoints.isOutstanding();
     }
 
     /** Writes the outstanding checkpoint after the last step. Batches that are still queued are not written. */
@@ -154,20 +166,36 @@ public final class Journal extends SignalledWorker {
         try {
             long committed = checkpoints.commitIndex();
             lastWritten = 0;
-            for (WriteBatch batch = queue.poll(); batch != null; batch = queue.poll()) {
-                timer.writing(batch);
+            full = false;
+            for (WriteBatch batch = nextBatch(); batch != null; batch = nextBatch()) {
                 storage.write(batch);
+                waiting = null;
                 lastWritten = batch.sequence();
             }
             if (lastWritten > 0) {
                 checkpoints.beforeSync(committed, nowNanos);
-                timer.syncing();
             }
             needsSync = lastWritten > 0 || checkpoints.writeIfDue(committed, nowNanos);
+        } catch (DiskFullException e) {
+            full = true;
+            needsSync = lastWritten > 0;
         } catch (Throwable e) {
             fail(e);
         }
+        if (lastWritten > 0) {
+            timer.syncing();
+        }
         return lastWritten > 0;
+    }
+
+    private @Nullable WriteBatch nextBatch() {
+        if (waiting == null) {
+            waiting = queue.poll();
+            if (waiting != null) {
+                timer.writing(waiting);
+            }
+        }
+        return waiting;
     }
 
     /** Runs the second half of a step, and returns the time of the next step. */
@@ -186,7 +214,8 @@ public final class Journal extends SignalledWorker {
             } else {
                 checkpoints.planIfOutdated();
             }
-            return Math.min(measureSpace(nowNanos), checkpoints.deadlineNanos());
+            long measureAtNanos = measureSpace(nowNanos);
+            return full ? nowNanos + FULL_RETRY_NANOS : Math.min(measureAtNanos, checkpoints.deadlineNanos());
         } catch (Throwable e) {
             fail(e);
             return Long.MAX_VALUE;
@@ -214,10 +243,15 @@ public final class Journal extends SignalledWorker {
 
     /** Returns the time of the next measurement. A storage without limits is measured only once. */
     private long measureSpace(long nowNanos) {
-
-        if (!measured || (!space.isUnlimited() && nowNanos - measuredAtNanos >= SPACE_INTERVAL_BUSY_NANOS)) {
+        boolean due = !space.isUnlimited() && nowNanos - measuredAtNanos >= SPACE_INTERVAL_BUSY_NANOS;
+        if (!measured || due || (full && !space.isFull())) {
             StorageSpace previous = space;
             StorageSpace current = storage.space();
+            if (full) {
+                // The free space that the disk reports is not usable: it is less than a segment, or over a quota.
+                long reserveBytes = Math.max(MIN_RESERVE_BYTES, current.reserveBytes());
+                current = new StorageSpace(current.location(), 0, reserveBytes, SpaceLevel.EXHAUSTED);
+            }
             boolean urgent = !measured || current.level() != SpaceLevel.AMPLE || previous.level() != SpaceLevel.AMPLE;
             measured = true;
             measuredAtNanos = nowNanos;

@@ -2,6 +2,7 @@ package io.jangada.node.folder;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.MarkFolder;
 import io.jangada.node.request.Inbox;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +45,8 @@ public final class FolderMarks {
     private final Executor worker;
     private final Inbox<?> inbox;
     private final List<String> atStart;
+    /** The files that a full disk has not taken yet. */
+    private final Set<String> unwritten = ConcurrentHashMap.newKeySet();
 
     /** Without a folder, the marks end with the node. */
     public FolderMarks(@Nullable MarkFolder folder, Executor worker, Inbox<?> inbox) {
@@ -83,16 +87,31 @@ public final class FolderMarks {
     }
 
     /** Creates or deletes a file on the calling thread, and returns whether that has succeeded. Thread-safe. */
-    public boolean write(String name, boolean exists) {
+    public synchronized boolean write(String name, boolean exists) {
+        unwritten.remove(name);
         try {
             if (folder != null) {
                 folder.set(name, exists);
             }
             return true;
         } catch (IOException e) {
+            if (exists && FileErrors.isDiskFull(e)) {
+                unwritten.add(name);
+            }
             LOG.warn(inGroup("cannot change {}, so a restart undoes that. Check the disk"), describe(name), e);
             return false;
         }
+    }
+
+    /** Creates the files for which the disk was full. Call it when its free space has changed. */
+    public void retry() {
+        if (!unwritten.isEmpty()) {
+            worker.execute(this::writeUnwritten);
+        }
+    }
+
+    private synchronized void writeUnwritten() {
+        List.copyOf(unwritten).forEach(name -> write(name, true));
     }
 
     /** Deletes a file that must not be there at the next start. Thread-safe. */

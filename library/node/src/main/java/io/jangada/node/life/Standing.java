@@ -4,6 +4,7 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
+import io.jangada.api.StorageSpace;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
@@ -90,6 +91,14 @@ public final class Standing {
 
     public DiskHealth disk() {
         return disk;
+    }
+
+    /** See {@link DiskHealth#spaceMeasured}. */
+    public boolean spaceMeasured(StorageSpace space) {
+        if (!space.isFull()) {
+            marks.retry();
+        }
+        return disk.spaceMeasured(space);
     }
 
     /** Thread-safe. */

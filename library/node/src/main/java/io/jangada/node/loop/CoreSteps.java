@@ -220,7 +220,7 @@ public final class CoreSteps implements Turn {
     }
 
     void spaceMeasured(StorageSpace space) {
-        if (standing.disk().spaceMeasured(space)) {
+        if (standing.spaceMeasured(space)) {
             watchNextTurn();
             step(new Event.Space(space.level(), space.isFull()));
             publishDisk();

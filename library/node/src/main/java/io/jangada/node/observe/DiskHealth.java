@@ -80,7 +80,14 @@ public final class DiskHealth {
         if (stall.isThere() == previously) {
             return false;
         }
-        if (stall.isThere()) {
+        if (stall.isThere() && space().isFull()) {
+            LOG.warn(
+                    inGroup("node {} waits for disk space, with {} writes. Until you free some in {}, it does not"
+                            + " lead, vote or acknowledge entries. It then continues without a restart"),
+                    self,
+                    stall.waitingWrites(),
+                    space().location());
+        } else if (stall.isThere()) {
             LOG.warn(
                     inGroup("the disk of node {} has hung for {} ms, and {} writes wait for it. Until it"
                             + " works again, the node does not lead, vote or acknowledge entries; it"

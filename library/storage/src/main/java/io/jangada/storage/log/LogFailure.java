@@ -1,5 +1,6 @@
 package io.jangada.storage.log;
 
+import io.jangada.api.spi.DiskFullException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,17 @@ public final class LogFailure {
 
     public boolean isSet() {
         return cause != null;
+    }
+
+    /**
+     * Records the failure of a call that has begun to write, and returns the exception for its caller. That is never a
+     * {@link DiskFullException}, which would invite a retry.
+     */
+    public IOException fatal(IOException failure) {
+        IOException plain =
+                failure instanceof DiskFullException ? new IOException(failure.getMessage(), failure) : failure;
+        set(plain);
+        return plain;
     }
 
     /** Records a failure, unless the log has failed before. */

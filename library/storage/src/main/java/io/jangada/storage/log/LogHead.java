@@ -1,5 +1,6 @@
 package io.jangada.storage.log;
 
+import io.jangada.api.internal.EntryCodec;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
@@ -7,6 +8,7 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Promised;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.core.step.WriteBatch.SalvageFate;
+import io.jangada.storage.format.GroupPrefix;
 import io.jangada.storage.format.LogSummary;
 import io.jangada.storage.format.RecordBody;
 import io.jangada.storage.format.RecordHeader;
@@ -24,6 +26,9 @@ import java.util.List;
 public final class LogHead {
     /** To read one entry, its whole record must be checked. So only a single larger entry exceeds this limit. */
     private static final int MAX_BODY_BYTES = 64 << 10;
+
+    private static final int MAX_RECORD_OVERHEAD =
+            RecordHeader.sizeOf(RecordBody.prefixLength(~0)) + GroupPrefix.BYTES + Long.BYTES;
 
     private static final LogPosition NOWHERE = new LogPosition(0, 0);
 
@@ -97,9 +102,14 @@ public final class LogHead {
 
     /** Records a committed entry. Returns false if the log does not have it, or already knows that it is committed. */
     public boolean commit(long entry) {
-        boolean isNew = entry > Math.max(commitIndex, index.baseIndex()) && entry <= index.lastIndex();
+        boolean isNew = isNewCommit(entry);
         commitIndex = isNew ? entry : commitIndex;
         return isNew;
+    }
+
+    /** Returns the result that {@link #commit} would have. */
+    public boolean isNewCommit(long entry) {
+        return entry > Math.max(commitIndex, index.baseIndex()) && entry <= index.lastIndex();
     }
 
     /** Returns the last entry of the log that is known to be committed, or index 0. */
@@ -154,6 +164,19 @@ public final class LogHead {
             sink.flush(); // unwritten entries must be the last ones of the log
             sink.append(new RecordBody(null, null, WriteBatch.KEEP_ALL, null, List.of(), fate));
         }
+    }
+
+    /** Returns a limit for the length of the records that have these entries and any other change. */
+    public static long maxBytesOf(List<Entry> entries, int bodyLimit) {
+        long bytes = 2L * MAX_RECORD_OVERHEAD;
+        for (int from = 0; from < entries.size(); ) {
+            int to = endOfRecord(entries, from, bodyLimit);
+            bytes += to < entries.size() ? MAX_RECORD_OVERHEAD : 0;
+            while (from < to) {
+                bytes += EntryCodec.encodedSize(entries.get(from++));
+            }
+        }
+        return bytes;
     }
 
     /** Removes {@link SalvageFate#ADOPT} from a batch whose base already closes the gap. */

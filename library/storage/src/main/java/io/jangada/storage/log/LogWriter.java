@@ -2,6 +2,7 @@ package io.jangada.storage.log;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.format.Mark;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * Appends to the log of one node. Writes the records to the current segment with each sync, and creates the next
  * segment when the current one is full.
  *
- * <p>For the journal thread only. Do not use the writer after it has thrown an exception.
+ * <p>For the journal thread only. Do not use the writer after it has thrown an exception, except as
+ * {@link SegmentWriter#allocate} describes.
  */
 public final class LogWriter implements LogHead.Sink, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
@@ -50,6 +52,17 @@ public final class LogWriter implements LogHead.Sink, Closeable {
             remover.requestCheck();
         }
         this.segments = new SegmentWriter(files, recovered.segment(), recovered.end(), remover, index::written);
+    }
+
+    /** Secures the disk space for these entries and any other change. See {@link SegmentWriter#allocate}. */
+    public void allocate(List<Entry> entries, long otherBytes) throws IOException {
+        segments.allocate(otherBytes
+                + LogHead.maxBytesOf(entries, LogHead.bodyLimit(files.allocator().segmentBytes())));
+    }
+
+    /** Returns whether {@link #appendCheckpoint} may write a record. */
+    public boolean needsCheckpoint(long commitIndex) {
+        return !allProven || head.isNewCommit(commitIndex);
     }
 
     /** Appends the batch as one record, or as several if it is large or its entries have different terms. */

@@ -1,5 +1,6 @@
 package io.jangada.storage.log;
 
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
@@ -17,13 +18,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects records in memory, writes them to the current segment, and continues in the next one.
  *
- * <p>Not thread-safe. Do not use it after it has thrown an exception.
+ * <p>Not thread-safe. Do not use it after it has thrown an exception, except as {@link #allocate} describes.
  */
 public final class SegmentWriter implements Closeable {
     /** From about this size, the zeros for a write cost more than the allocation of its blocks. */
     private static final int LARGE_WRITE_BYTES = 32 << 10;
 
     private static final int FILL_AHEAD_BYTES = 4 << 20;
+
+    /** One measurement of the free space is valid for this many more bytes of the same sync. */
+    private static final int MEASURED_BYTES = 1 << 20;
 
     private final Disk disk;
     private final SegmentAllocator allocator;
@@ -36,6 +40,11 @@ public final class SegmentWriter implements Closeable {
     private long durable;
     /** The offset from which the segment may have no disk space. */
     private long filledTo;
+
+    /** The offset up to which {@link #allocate} has found space since the last sync. */
+    private long allocatedTo;
+
+    private boolean hasUnsyncedWrites;
 
     private final int largeBytes;
     /** The moving average of the bytes of a sync. */
@@ -105,6 +114,31 @@ public final class SegmentWriter implements Closeable {
                 && (hasRoomFor(bytes) || allocator.canCreate(holeBytes));
     }
 
+    /**
+     * Secures the disk space for this number of bytes until the next sync, in this segment or in the next one. So only
+     * a write of zeros meets a full disk, and never a write of records.
+     *
+     * @throws DiskFullException if that space is missing. The writer is still usable then
+     */
+    public void allocate(long bytes) throws IOException {
+        long to = buffer.end() + bytes + Mark.ROOM;
+        boolean fits = canAppend(bytes);
+        if (fits && to <= allocatedTo) {
+            return;
+        }
+        boolean plenty = allocator.hasPlenty(bytes);
+        if (!plenty) {
+            fillTo(fits ? Blocks.roundUp(to) : Long.MAX_VALUE);
+            // A file system that copies on write needs space even to overwrite a block.
+            long capacity = segment.header().capacity();
+            zero(Math.max(Blocks.startOf(capacity - 1), buffer.end() + Mark.ROOM), capacity);
+        }
+        if (!fits) {
+            allocator.awaitNext(bytes + Mark.ROOM, plenty);
+        }
+        allocatedTo = plenty ? to + MEASURED_BYTES : to;
+    }
+
     /** Returns the memory to append to, with room for this number of bytes and a mark. May write earlier records. */
     public ByteBuffer reserve(int bytes) throws IOException {
         if (buffer.isFullWith(bytes)) {
@@ -129,21 +163,24 @@ public final class SegmentWriter implements Closeable {
     private void write(long recordsEnd) throws IOException {
         filledTo = Math.max(filledTo, Blocks.roundUp(buffer.end()));
         buffer.write(segment.file(), recordsEnd, segment.header().capacity());
+        hasUnsyncedWrites = true;
         afterWrite.run();
     }
 
     /** Makes all records durable with one write and one sync. The next records replace the mark, if there is one. */
     public void sync(@Nullable Mark mark) throws IOException {
         long recordsEnd = buffer.end();
-        if (mark != null) {
-            mark.encodeAtBlock(buffer.bytes(), recordsEnd, segment.header().segmentId());
-        }
-        write(recordsEnd);
         averageBytes += (recordsEnd - durable - averageBytes) / 8;
         if (averageBytes < largeBytes) {
             fillAhead();
         }
+        if (mark != null) {
+            mark.encodeAtBlock(buffer.bytes(), recordsEnd, segment.header().segmentId());
+        }
+        write(recordsEnd);
         segment.file().force(false);
+        hasUnsyncedWrites = false;
+        allocatedTo = 0;
         durable = recordsEnd;
     }
 
@@ -152,16 +189,32 @@ public final class SegmentWriter implements Closeable {
         long needed =
                 Math.min(buffer.end() + FILL_AHEAD_BYTES / 2, segment.header().capacity());
         if (filledTo < needed && disk.usableBytes() > 2L * FILL_AHEAD_BYTES) {
-            fillTo(Blocks.roundUp(buffer.end()) + FILL_AHEAD_BYTES);
+            try {
+                fillTo(Blocks.roundUp(buffer.end()) + FILL_AHEAD_BYTES);
+            } catch (DiskFullException e) {
+                allocatedTo = 0;
+            }
         }
     }
 
     private void fillTo(long offset) throws IOException {
         long to = Math.min(offset, segment.header().capacity());
         if (filledTo < to) {
-            allocator.zero(segment.file(), filledTo, to);
+            zero(filledTo, to);
             filledTo = to;
         }
+    }
+
+    private void zero(long from, long to) throws IOException {
+        if (from >= to) {
+            return;
+        }
+        if (hasUnsyncedWrites) {
+            // On some file systems, a write reports the failure of an earlier one, and the next sync then succeeds.
+            segment.file().force(false);
+            hasUnsyncedWrites = false;
+        }
+        allocator.zero(segment.file(), from, to);
     }
 
     /** Starts to prepare the next segment if this one is half full. */
@@ -181,6 +234,7 @@ public final class SegmentWriter implements Closeable {
         OpenSegment next = allocator.create(header, firstRecords);
         OpenSegment complete = segment;
         segment = next;
+        allocatedTo = 0;
         try (DiskFile file = complete.file()) {
             new SegmentTail(disk, file, complete.header().segmentId()).writeEnd(Mark.endBefore(header, buffer.end()));
         }

@@ -1,5 +1,7 @@
 package io.jangada.storage.segment;
 
+import io.jangada.api.internal.FileErrors;
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
@@ -34,6 +36,8 @@ public final class SegmentAllocator implements Closeable {
     /** A sparse file holds no disk space, so the disk must have room for this many segments above the reserve. */
     private static final int SEGMENTS_FOR_SPARSE = 16;
 
+    private static final long MIN_MARGIN_BYTES = 8 << 20;
+
     private final Disk disk;
     private final int segmentBytes;
     private final long reserveBytes;
@@ -41,6 +45,8 @@ public final class SegmentAllocator implements Closeable {
     private final Executor executor;
     private @Nullable CompletableFuture<DiskFile> prepared;
     private boolean sparse;
+    /** True if the latest preparation has failed for lack of space. */
+    private boolean wasFull;
 
     public SegmentAllocator(Disk disk, int segmentBytes, long reserveBytes, SpareSegments spares, Executor executor) {
         this.disk = disk;
@@ -63,19 +69,72 @@ public final class SegmentAllocator implements Closeable {
     /**
      * Starts to prepare the next file, if that has not happened yet and enough disk space remains.
      *
-     * <p>A failed attempt stops the log. So this waits while the new file would leave less than half a segment for the
-     * state machine and the snapshots: there can be more space when the file is needed. The file must not use the
-     * reserve either: the node would reject commands, and no deletion could free that space.
+     * <p>This waits while the new file would leave less than half a segment for the state machine and the snapshots:
+     * there can be more space when the file is needed. The file must not use the reserve either: the node would reject
+     * commands, and no deletion could free that space.
      *
      * @param largeWrites whether a sparse file is better for the current load
-     * @throws IOException if the preparation has failed
+     * @throws IOException if the preparation has failed, except for lack of space
      */
     public void prepare(boolean largeWrites) throws IOException {
         long needed = segmentBytes + Math.max(segmentBytes / 2L, reserveBytes);
         long surplus = prepared == null && spares.isEmpty() ? disk.usableBytes() - needed : 1;
-        if (surplus > 0) {
-            start(segmentBytes, largeWrites && surplus / segmentBytes >= SEGMENTS_FOR_SPARSE);
+        if (surplus > 0 && !wasFull) {
+            try {
+                start(segmentBytes, largeWrites && surplus / segmentBytes >= SEGMENTS_FOR_SPARSE);
+            } catch (DiskFullException e) {
+                wasFull = true;
+            }
         }
+    }
+
+    /** Returns whether these bytes fit on the disk even while another program fills it. */
+    public boolean hasPlenty(long bytes) {
+        return disk.usableBytes() - bytes > Math.max(MIN_MARGIN_BYTES, reserveBytes / 2);
+    }
+
+    /**
+     * Waits until the file of the next segment exists, and has the space for these bytes.
+     *
+     * @throws DiskFullException if that space is missing; nothing has changed then
+     */
+    public void awaitNext(long bytes, boolean mayBeSparse) throws IOException {
+        // Larger writes extend the file, or need further ones.
+        long further = bytes > segmentBytes - SegmentHeader.FIRST_RECORD_AT ? bytes + segmentBytes : 0;
+        try {
+            if (prepared != null && sparse && !mayBeSparse) {
+                take().close();
+                disk.delete(FileNames.NEXT_SEGMENT);
+            }
+            // Another attempt would only take the last space from other programs.
+            requireFree(wasFull && prepared == null && spares.isEmpty() ? segmentBytes : 0);
+            start(segmentBytes, false);
+            DiskFile file = take();
+            prepared = CompletableFuture.completedFuture(file);
+            spares.setNextPrepared(true);
+            wasFull = false;
+        } catch (DiskFullException e) {
+            wasFull = true;
+            throw e;
+        }
+        requireFree(further);
+    }
+
+    private void requireFree(long bytes) throws DiskFullException {
+        if (bytes > 0 && disk.usableBytes() < bytes) {
+            throw new DiskFullException("Cannot write the log in " + disk.location() + ": it needs " + bytes
+                    + " bytes, and there is no space left on device. Free some space");
+        }
+    }
+
+    /** Classifies a failed write of zeros, or a failed creation. The texts of the system depend on its language. */
+    private IOException classified(IOException failure, long bytes) {
+        if (!FileErrors.isDiskFull(failure) && disk.usableBytes() >= Math.min(bytes, CHUNK_BYTES)) {
+            return failure;
+        }
+        IOException full = new DiskFullException(String.valueOf(failure.getMessage()));
+        full.initCause(failure);
+        return full;
     }
 
     /** Returns whether a filled file exists, or the disk space for the next segment and these other bytes. */
@@ -103,12 +162,16 @@ public final class SegmentAllocator implements Closeable {
                 disk.sync(); // the old name must be gone before the file gets the name of a segment
                 return disk.openForBlocks(FileNames.NEXT_SEGMENT);
             }
-            disk.create(FileNames.NEXT_SEGMENT).close();
+            createNext();
             DiskFile file = disk.openForBlocks(FileNames.NEXT_SEGMENT);
             try {
                 zero(file, from, bytes);
                 file.force(true);
                 return file;
+            } catch (DiskFullException e) {
+                file.close();
+                disk.delete(FileNames.NEXT_SEGMENT);
+                throw e;
             } catch (IOException | RuntimeException e) {
                 file.close();
                 throw e;
@@ -118,11 +181,29 @@ public final class SegmentAllocator implements Closeable {
         }
     }
 
-    /** Writes zeros to a part of a file, which must not be empty. */
+    private void createNext() throws IOException {
+        DiskFile created;
+        try {
+            created = disk.create(FileNames.NEXT_SEGMENT);
+        } catch (IOException e) {
+            throw classified(e, Blocks.BYTES);
+        }
+        created.close();
+    }
+
+    /**
+     * Writes zeros to an unused part of a file, which must not be empty.
+     *
+     * @throws DiskFullException if the disk is full. The content of that part is then unknown, and irrelevant
+     */
     public void zero(DiskFile file, long from, long to) throws IOException {
         ByteBuffer zeros = disk.allocate((int) Math.min(CHUNK_BYTES, to - from));
         for (long at = from; at < to; at += zeros.capacity()) {
-            file.write(zeros.clear().limit((int) Math.min(zeros.capacity(), to - at)), at);
+            try {
+                file.write(zeros.clear().limit((int) Math.min(zeros.capacity(), to - at)), at);
+            } catch (IOException e) {
+                throw classified(e, zeros.capacity());
+            }
         }
     }
 
@@ -186,6 +267,9 @@ public final class SegmentAllocator implements Closeable {
         try {
             return ready.join();
         } catch (CompletionException e) {
+            if (e.getCause() instanceof UncheckedIOException io && io.getCause() instanceof DiskFullException full) {
+                throw full;
+            }
             throw new IOException("cannot prepare the next segment: " + e.getMessage(), e);
         }
     }
@@ -193,8 +277,12 @@ public final class SegmentAllocator implements Closeable {
     /** Waits for a file in preparation and closes it. The next start deletes it. */
     @Override
     public void close() throws IOException {
-        if (prepared != null) {
-            take().close();
+        try {
+            if (prepared != null) {
+                take().close();
+            }
+        } catch (DiskFullException e) {
+            wasFull = true;
         }
     }
 }

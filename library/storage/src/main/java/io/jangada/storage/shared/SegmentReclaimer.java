@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,8 @@ final class SegmentReclaimer {
 
     /** Appends a record with copies of entries. */
     interface Copier {
+        /** Returns null if the disk is full. */
+        @Nullable
         RecordPlace append(ReplicaLog replica, List<Entry> entries) throws IOException;
     }
 
@@ -154,7 +157,12 @@ final class SegmentReclaimer {
                 return skip(span, replica, e);
             }
         }
-        moves.add(new Move(replica, first, entries.size(), copier.append(replica, entries)));
+        RecordPlace place = copier.append(replica, entries);
+        if (place == null) {
+            budget = 0;
+            return after;
+        }
+        moves.add(new Move(replica, first, entries.size(), place));
         movedRecords.incrementAndGet();
         return first + entries.size() - 1;
     }

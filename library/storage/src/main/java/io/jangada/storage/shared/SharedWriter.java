@@ -1,6 +1,7 @@
 package io.jangada.storage.shared;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.Promised;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends the records of all groups to the segments of a shared log. Each write ends with a {@link GroupTable} that
@@ -114,6 +116,24 @@ public final class SharedWriter implements Closeable {
         return reclaimer.removedSegments();
     }
 
+    /** Secures the disk space for these entries and this number of syncs. See {@link SegmentWriter#allocate}. */
+    public void allocate(List<Entry> entries, int syncCount) throws IOException {
+        int bodyLimit = LogHead.bodyLimit(files.allocator().segmentBytes());
+        segments.allocate(
+                LogHead.maxBytesOf(entries, bodyLimit) + (long) syncCount * (Blocks.BYTES + tables.maxSize()));
+    }
+
+    /** Returns whether {@link #appendCheckpoint} changes the log. */
+    public boolean needsCheckpoint(ReplicaLog replica, long commitIndex) {
+        return replica.head().isNewCommit(commitIndex) || replica.lastRecord > proven;
+    }
+
+    /** Returns the number of syncs that {@link #prepareStart} may need. */
+    public int syncsForStart(ReplicaLog replica) {
+        long own = Math.max(replica.changed ? 1 : 0, replica.createdWithSync - syncs.get());
+        return (int) own + (replica.isDamaged() || replica.index().hasEntriesAfterGap() ? 2 : 0);
+    }
+
     /** Adds an empty replica. Recovery discards it until it is {@linkplain #publish published}. */
     public ReplicaLog create(GroupId group, long folderId) throws IOException {
         makeRoomFor(0);
@@ -190,7 +210,12 @@ public final class SharedWriter implements Closeable {
         }
     }
 
-    private RecordPlace appendCopy(ReplicaLog replica, List<Entry> entries) throws IOException {
+    private @Nullable RecordPlace appendCopy(ReplicaLog replica, List<Entry> entries) throws IOException {
+        try {
+            allocate(entries, 1);
+        } catch (DiskFullException e) {
+            return null;
+        }
         RecordPlace place = placeFor(replica, RecordBody.of(entries));
         encodeCopy(replica, entries, place);
         return place;
@@ -307,7 +332,7 @@ public final class SharedWriter implements Closeable {
         return stepAtNanos;
     }
 
-    /** Returns false if the step has to wait for disk space. A write without space would fail all groups. */
+    /** Returns false if the step has to wait for disk space. */
     private boolean reclaimStep() throws IOException {
         if (changed.isEmpty()) {
             reclaimer.removeUnneeded(tables, segments.header());
@@ -318,6 +343,11 @@ public final class SharedWriter implements Closeable {
         }
         int copyBytes = copies ? Math.min(STEP_COPY_BYTES, files.allocator().segmentBytes() / 4) : 0;
         if (!segments.hasSpaceFor(2L * copyBytes + Blocks.BYTES + tables.maxSize())) {
+            return false;
+        }
+        try {
+            allocate(List.of(), 1);
+        } catch (DiskFullException e) {
             return false;
         }
         makeRoomFor(0);

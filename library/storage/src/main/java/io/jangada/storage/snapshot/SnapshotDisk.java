@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The disk for snapshots. Its files cannot use the disk space that the next segment of the log needs: a failed snapshot
- * is repeated later, but a failed log stops the node.
+ * is repeated later, but a log without space blocks the node.
  *
  * <p>The log and the snapshots share a folder. After a failed sync of the folder, the next sync can succeed although a
  * file name is lost, perhaps that of a segment. So a failed sync also fails the log.

@@ -124,8 +124,8 @@ public enum Deed {
     WRONGLY_REPORTED_DEAD,
     /** A commit notice has waited for the next message. */
     NOTICE_DELAYED,
-    /** A node has stopped because a write to its full disk failed. */
-    STOPPED_BY_FULL_DISK,
+    /** A write has waited because its disk was full. */
+    WAITED_FOR_SPACE,
     /** A leader has transferred its leadership before it was closed. */
     TRANSFER_BEFORE_CLOSE,
     /** Several members have had equal digests in a requested comparison. */

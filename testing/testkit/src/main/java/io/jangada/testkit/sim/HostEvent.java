@@ -16,8 +16,8 @@ public enum HostEvent {
     SYNC_STALLED,
     /** A host has restarted because a sync of its log had failed. */
     STOPPED_BY_FAILED_SYNC,
-    /** A host has restarted because a write to its full disk had failed. */
-    STOPPED_BY_FULL_DISK,
+    /** A write to a shared log has waited because its disk was full. */
+    WAITED_FOR_SPACE,
     /** Sectors of a shared log were damaged. */
     LOG_DAMAGED,
     /** A further group has found that entries are missing at the end of its log. */

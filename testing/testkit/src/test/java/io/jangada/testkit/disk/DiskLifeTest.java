@@ -2,6 +2,7 @@ package io.jangada.testkit.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.spi.DiskFullException;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -145,7 +146,7 @@ class DiskLifeTest {
 
     /**
      * Returns whether an operation has failed. In this case, requires that the log acknowledges nothing after the disk
-     * works again.
+     * works again, unless it has only rejected a write for lack of space.
      */
     private static boolean fails(LifeRun run, Faults faults) throws IOException {
         run.disk.setFaults(faults);
@@ -155,7 +156,9 @@ class DiskLifeTest {
         } catch (IOException failure) {
             assertThat(failure).hasStackTraceContaining("simulated failure");
             run.disk.setFaults(Faults.NONE);
-            run.requireNothingMoreIsAcknowledged(failure);
+            if (!(failure instanceof DiskFullException)) {
+                run.requireNothingMoreIsAcknowledged(failure);
+            }
             return true;
         }
     }

@@ -82,7 +82,9 @@ enum LastingFailure {
     /** The disk of each member damages a different entry before that member has applied it. */
     UNREADABLE_ON_ALL_MEMBERS,
     /** The disk of the leader damages the only copy of an uncommitted entry. */
-    UNREADABLE_UNCOMMITTED_ENTRY;
+    UNREADABLE_UNCOMMITTED_ENTRY,
+    /** Another program takes the last byte on the disk of the leader, and frees the space much later. */
+    FILLED_DISK;
 
     /** Returns the limits of the group. Damage shows only in entries that have left the memory. */
     Limits limits() {
@@ -96,7 +98,7 @@ enum LastingFailure {
     /** Returns the faults that the nodes and the checkers must expect. */
     Set<Fault> faults() {
         return switch (this) {
-            case FULL_DISK, FULL_LEADER -> Set.of(Fault.FULL_DISK);
+            case FULL_DISK, FULL_LEADER, FILLED_DISK -> Set.of(Fault.FULL_DISK);
             case SIMULTANEOUS_TIMEOUTS, ALL_LIMP -> Set.of(Fault.PAUSE);
             case LIMPING_LEADER -> Set.of(Fault.PAUSE, Fault.FULL_DISK);
             case HUNG_STATE_MACHINE, HUNG_LEADER, PAUSED_READERS -> Set.of(Fault.PAUSE_IN_TURN);
@@ -197,6 +199,8 @@ enum LastingFailure {
             case KILLED_LEADER -> new LeaderFailures(group)::kill;
             case UNANSWERED_IN_A_SNAPSHOT -> new LeaderFailures(group)::killAfterSnapshots;
             case FULL_LEADER -> new LeaderFailures(group)::fillDisks;
+            // A follower counts as a fit successor only after it has kept up for a while.
+            case FILLED_DISK -> () -> group.after(4, new LeaderFailures(group)::fillDiskCompletely);
             case WRONG_REPORTS -> new LeaderFailures(group)::reportWrongly;
             case LIMPING_LEADER, ALL_LIMP -> () -> new LeaderFailures(group).limp(this == ALL_LIMP);
         };

@@ -1,11 +1,14 @@
 package io.jangada.testkit.sim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.storage.LogOptions;
 import io.jangada.testkit.sim.node.SimNode;
 import java.util.List;
+import java.util.Objects;
 
 /** The scripts of the {@link LastingFailure}s of a leader that clients must not notice. */
 final class LeaderFailures {
@@ -95,6 +98,28 @@ final class LeaderFailures {
                         fit.leads() && term() == before + 1,
                         "StableLeader",
                         "the leadership has not gone directly to node " + fit.id()));
+    }
+
+    /** Requires that a leader without any space reports it, resigns, and later catches up in the same process. */
+    void fillDiskCompletely() {
+        SimNode full = group.leader();
+        SimProcess process = full.process();
+        full.fillDisk(0);
+        group.after(6, () -> {
+            group.require(
+                    !full.leads() && CalmGroup.reports(full, status -> status.disk().space().isFull()),
+                    "WaitsForSpace",
+                    "node " + full.id() + " has a full disk, but reports " + full.status());
+            long missed = requireNonNull(group.leader().status()).appliedIndex();
+            full.freeSpace();
+            group.await(
+                    "node " + full.id() + " continues without a restart",
+                    () -> Objects.equals(process, full.process())
+                            && CalmGroup.reports(
+                                    full,
+                                    status -> status.appliedIndex() > missed
+                                            && !status.disk().space().isFull()));
+        });
     }
 
     /** Gives the leader the highest priority, and then lets it run only in short bursts. */

@@ -148,7 +148,7 @@ class SimulationTest {
             case IDLE_LEADER_STOPPED, HOST_CALL_INTERRUPTED -> 20;
             // These need membership changes and a further condition.
             case WITNESS_PROMOTED, LATE_REMOVAL -> 200;
-            case STOPPED_BY_FULL_DISK -> 200;
+            case WAITED_FOR_SPACE -> 200;
             case TRANSFER_FAILED, WITNESS_ELECTED, NEVER_LEADS_ELECTED, UPGRADE, ROLLBACK, RELEASE_CONFIRMED -> 20;
             default -> 3;
         };

@@ -374,7 +374,7 @@ public final class GroupOnHost {
     void failed(NodeStatus status) {
         if (NodeDisk.mentions(status.failure(), SimStateMachine.FAILED_RESTORE)) {
             restartLater();
-        } else if (!host.restartsAfter(status.failure())) {
+        } else if (!host.restartsAfterStop(status.failure())) {
             fail("NoFailure", "has failed: " + status.failure());
         }
     }

@@ -289,6 +289,11 @@ public final class SimHost {
         return true;
     }
 
+    /** As {@link #restartsAfter}, for the failure of a node. A full disk is no excuse for that. */
+    boolean restartsAfterStop(@Nullable Throwable failure) {
+        return node.disk().hasFailedSync(failure) && restartsAfter(failure);
+    }
+
     private void restartLater(HostProcess ending, @Nullable Throwable failure) {
         world.scheduler().after(1 + chance.exponential(world.plan().timing().heartbeatIntervalNanos()), () -> {
             if (run == null || run.process() != ending) {

@@ -376,7 +376,7 @@ public final class SimNode {
     }
 
     private void stopped(NodeStatus status) {
-        if (disk.hasCaused(status.failure())) {
+        if (disk.hasFailedSync(status.failure())) {
             if (!isInTurn()) {
                 restartAfterDiskFailure(status.failure());
             }
@@ -405,13 +405,10 @@ public final class SimNode {
         return process;
     }
 
-    /** A failed write or sync stops a node. Its administrator frees space and starts it at once. */
+    /** Frees space, and restarts the node after a failed sync, or its host after a rejected change of its groups. */
     void restartAfterDiskFailure(@Nullable Throwable failure) {
         if (NodeDisk.mentions(failure, SimFolders.FAILED_SYNC)) {
             world.stats().host(HostEvent.STOPPED_BY_FAILED_SYNC, 1);
-        } else {
-            world.stats().deed(Deed.STOPPED_BY_FULL_DISK);
-            world.stats().host(HostEvent.STOPPED_BY_FULL_DISK, world.plan().has(Activity.HOSTS) ? 1 : 0);
         }
         crash(false);
         freeSpace();

@@ -162,8 +162,12 @@ public final class NodeDisk {
 
     /** Returns whether a lack of space or a failed sync on this disk has caused a failure. */
     public boolean hasCaused(@Nullable Throwable failure) {
-        return (overflowed && mentions(failure, SimFolders.NO_SPACE))
-                || (unreliable && mentions(failure, SimFolders.FAILED_SYNC));
+        return (overflowed && mentions(failure, SimFolders.NO_SPACE)) || hasFailedSync(failure);
+    }
+
+    /** Returns whether a failed sync on this disk has caused a failure. Unlike a full disk, it may stop a node. */
+    public boolean hasFailedSync(@Nullable Throwable failure) {
+        return unreliable && mentions(failure, SimFolders.FAILED_SYNC);
     }
 
     /** Returns whether the message of a failure or of one of its causes has this text. */

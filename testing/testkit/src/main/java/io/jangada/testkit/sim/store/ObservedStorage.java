@@ -1,6 +1,7 @@
 package io.jangada.testkit.sim.store;
 
 import io.jangada.api.StorageSpace;
+import io.jangada.api.spi.DiskFullException;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogBase;
@@ -9,6 +10,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.testkit.check.SafetyChecks;
 import io.jangada.testkit.sim.Deed;
+import io.jangada.testkit.sim.HostEvent;
 import io.jangada.testkit.sim.world.Counts;
 import io.jangada.testkit.sim.world.Pause;
 import io.jangada.testkit.sim.world.SimWorld;
@@ -44,13 +46,27 @@ public final class ObservedStorage implements Storage {
 
     @Override
     public void write(WriteBatch batch) throws IOException {
+        try {
+            storage.write(batch);
+        } catch (DiskFullException e) {
+            stats.deed(Deed.WAITED_FOR_SPACE);
+            stats.host(HostEvent.WAITED_FOR_SPACE, storage.sharesSync() ? 1 : 0);
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            // A part of the batch may be on the disk.
+            observe(batch);
+            throw e;
+        }
+        observe(batch);
+    }
+
+    private void observe(WriteBatch batch) {
         checks.writes(node, batch);
         LogBase base = batch.base();
         if (base != null) {
             stats.deed(base.reset() ? Deed.LOG_RESET : Deed.COMPACTION);
         }
         hasUnsyncedBatches = true;
-        storage.write(batch);
     }
 
     @Override
