@@ -6,6 +6,7 @@ import java.util.StringJoiner;
 import io.jangada.core.model.Membership;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
+import io.jangada.api.StorageSpace;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
@@ -95,6 +96,14 @@ public final class Standing {
 
     public DiskHealth disk() {
         return disk;
+    }
+
+    /** See {@link DiskHealth#spaceMeasured}. */
+    public boolean spaceMeasured(StorageSpace space) {
+        if (!space.isFull()) {
+            marks.retry();
+        }
+        return disk.spaceMeasured(space);
     }
 
     /** Thread-safe. */
