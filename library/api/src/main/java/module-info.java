@@ -18,6 +18,7 @@ module io.jangada.api {
             io.jangada.rocksdb,
             io.jangada.server,
             io.jangada.session,
+            io.jangada.spring,
             io.jangada.storage,
             io.jangada.testkit,
             io.jangada.transport;

@@ -8,11 +8,13 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.error.NodeFailedException;
 import io.jangada.api.error.RaftException;
+import io.jangada.rig.Outcomes;
 import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,10 +30,11 @@ class ThreadErrorsTest {
     private static final class FullHeap extends OutOfMemoryError {
         private static final long serialVersionUID = 1;
         private final AtomicInteger failuresLeft = new AtomicInteger(5);
+        private final AtomicInteger successesUntilFailure = new AtomicInteger(-1);
 
         @Override
         public String getMessage() {
-            if (failuresLeft.getAndDecrement() > 0) {
+            if (failuresLeft.getAndDecrement() > 0 || successesUntilFailure.getAndDecrement() == 0) {
                 throw this;
             }
             return "Java heap space";
@@ -45,6 +48,23 @@ class ThreadErrorsTest {
                     case "own" -> rig.node(1, machine).network(new LocalNetwork());
                     default -> rig.node(1, machine);
                 });
+    }
+
+    /** One of these errors arrives after the loop has taken the command from its queue. */
+    @Test
+    void aCallEndsIfAnErrorLosesItsRequest() throws Exception {
+        FullHeap error = new FullHeap();
+        RaftNode<String> node = start("own", (index, term, command) -> {
+            throw error;
+        });
+        Outcomes.failure(RaftException.class, node.propose(new byte[1]));
+        Outcomes.untilFailed(node);
+
+        for (int successes = 0; successes < 4; successes++) {
+            error.successesUntilFailure.set(successes);
+            Outcomes.failure(NodeFailedException.class, node.propose(new byte[1]));
+        }
+        error.successesUntilFailure.set(-1);
     }
 
     @ParameterizedTest

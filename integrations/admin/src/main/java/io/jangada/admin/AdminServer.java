@@ -7,6 +7,7 @@ import io.jangada.admin.AdminWire.Reply;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
+import io.jangada.api.internal.FullHeap;
 import io.jangada.api.internal.SafeText;
 import io.jangada.transport.tls.CertificateName;
 import io.jangada.transport.tls.CertificateText;
@@ -47,7 +48,7 @@ public final class AdminServer implements AutoCloseable {
     private final @Nullable TlsSetup credentials;
     private final Set<String> administrators;
     private final Set<AdminConnection> connections = ConcurrentHashMap.newKeySet();
-    private final Thread acceptor = new Thread(this::accept, "jangada-admin");
+    private final Thread acceptor = new Thread(FullHeap.repeating(this::accept), "jangada-admin");
 
     private AdminServer(Builder settings, ServerSocket port, @Nullable TlsSetup credentials) {
         this.actions = settings.actions;
@@ -73,7 +74,7 @@ public final class AdminServer implements AutoCloseable {
                 begin(new AdminConnection(port.accept()));
             } catch (SocketTimeoutException e) {
                 continue;
-            } catch (IOException e) {
+            } catch (Throwable e) {
                 if (!port.isClosed()) {
                     LOG.warn("cannot accept a connection for administration on {}: {}", address(), e.toString());
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
@@ -94,9 +95,15 @@ public final class AdminServer implements AutoCloseable {
             oldest.close();
         }
         connections.add(connection);
-        Thread thread = new Thread(() -> serve(connection), "jangada-admin-call");
-        thread.setDaemon(true);
-        thread.start();
+        try {
+            Thread thread = new Thread(() -> serve(connection), "jangada-admin-call");
+            thread.setDaemon(true);
+            thread.start();
+        } catch (Error e) {
+            connections.remove(connection);
+            connection.close();
+            throw e;
+        }
     }
 
     private void serve(AdminConnection connection) {

@@ -22,6 +22,9 @@ abstract class Call {
     /** The share of this call in the memory of its client. */
     long reservedBytes;
 
+    /** The number of checks at which this call was open after its deadline. */
+    int lateChecks;
+
     private boolean ended;
 
     Call(@Nullable GroupId group, byte[] bytes, Duration timeout) {
@@ -35,6 +38,9 @@ abstract class Call {
 
     /** Called once, with the result or with a failure. */
     abstract void onEnd(byte @Nullable [] result, @Nullable Throwable failure);
+
+    /** Fails the future of the user, because the thread of the client has failed. Thread-safe and idempotent. */
+    abstract void abandon(Throwable cause);
 
     boolean hasEnded() {
         return ended;

@@ -34,7 +34,7 @@ final class CallQueue {
     void remove(Call call) {
         stopWaiting(call);
         if (running.remove(call) && !waiting.isEmpty()) {
-            Network.runUnlessClosed(client.loop(), this::runWaiting);
+            client.execute(this::runWaiting);
         }
     }
 

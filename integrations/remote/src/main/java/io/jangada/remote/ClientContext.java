@@ -18,6 +18,7 @@ record ClientContext(
         Network network,
         EventLoop loop,
         Completions completions,
+        CallsInProgress calls,
         String group,
         boolean forHosts,
         SessionOptions options,
@@ -25,12 +26,22 @@ record ClientContext(
 
     /** Closes the connections and ends the thread. Called by another thread. */
     void close(ServerLinks links) {
-        CompletableFuture.runAsync(links::close, loop).join();
+        network.orFailure(CompletableFuture.runAsync(links::close, this::execute)).join();
         network.close();
     }
 
+    /** Runs a task on the thread of the client, unless that has ended. */
+    void execute(Runnable task) {
+        network.execute(loop, task);
+    }
+
     Future<?> after(long delayNanos, Runnable task) {
-        return loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        try {
+            return loop.schedule(network.guarded(task), delayNanos, TimeUnit.NANOSECONDS);
+        } catch (Error e) {
+            network.fail(e);
+            throw e;
+        }
     }
 
     /** Returns the pause after this many failures. It doubles, and is random so that clients do not retry together. */

@@ -31,7 +31,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     private static final int FIRST_BUFFER_BYTES = 1 << 10;
 
     final Channel channel;
-    private final Network network;
+    final Network network;
     private final FrameReader reader = new FrameReader();
     private @Nullable Future<?> timer;
     private @Nullable ByteBuf unsent;
@@ -70,8 +70,8 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     /** Sends a message together with the others of this pass, and then passes the bytes to {@link #onSent}. */
     final void send(long request, FrameBody message, long reservedBytes) {
         if (unsent == null) {
+            network.execute(channel.eventLoop(), this::flush);
             unsent = channel.alloc().ioBuffer(FIRST_BUFFER_BYTES);
-            Network.runUnlessClosed(channel.eventLoop(), this::flush);
         }
         unsentReservedBytes += reservedBytes;
         if (FrameWriter.frame(unsent, request, message).readableBytes() >= WRITE_BYTES || ended) {
@@ -93,7 +93,8 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     final void setIdleTimeout(Duration timeout) {
         stopTimer();
         long nanos = timeout.toNanos() / TICKS_PER_TIMEOUT;
-        timer = channel.eventLoop().scheduleWithFixedDelay(() -> tick(timeout), nanos, nanos, TimeUnit.NANOSECONDS);
+        Runnable tick = network.guarded(() -> tick(timeout));
+        timer = channel.eventLoop().scheduleWithFixedDelay(tick, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     private void tick(Duration timeout) {
@@ -116,10 +117,14 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     final void end(@Nullable String problem) {
         if (!ended) {
             ended = true;
-            stopTimer();
-            flush();
-            channel.close();
-            onEnd(problem);
+            try {
+                stopTimer();
+                flush();
+                channel.close();
+                onEnd(problem);
+            } catch (Error e) {
+                network.fail(e);
+            }
         }
     }
 
@@ -156,7 +161,11 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
 
     @Override
     public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        end(cause instanceof SocketException ? null : TlsFailure.of(cause).explain("this program"));
+        try {
+            end(cause instanceof SocketException ? null : TlsFailure.of(cause).explain("this program"));
+        } catch (Error e) {
+            network.fail(e);
+        }
     }
 
     @Override

@@ -11,11 +11,14 @@ import org.slf4j.LoggerFactory;
 final class LoopQueue<T> {
     private static final Logger LOG = LoggerFactory.getLogger(LoopQueue.class);
 
+    private final Network network;
     private final EventLoop loop;
+    private final Runnable deliver = this::deliver;
     private final Consumer<T> receiver;
     private List<T> items = new ArrayList<>();
 
-    LoopQueue(EventLoop loop, Consumer<T> receiver) {
+    LoopQueue(Network network, EventLoop loop, Consumer<T> receiver) {
+        this.network = network;
         this.loop = loop;
         this.receiver = receiver;
     }
@@ -27,7 +30,7 @@ final class LoopQueue<T> {
             items.add(item);
         }
         if (first) {
-            Network.runUnlessClosed(loop, this::deliver);
+            network.execute(loop, deliver);
         }
     }
 

@@ -112,6 +112,8 @@ record NodeRequests<R>(
         byte[] bytes;
         try {
             bytes = requireNonNull(result.get(), "it returned null instead of an array");
+            // The next command can modify the array before the network thread has sent it.
+            bytes = bytes.length > maxResultBytes ? bytes : bytes.clone();
         } catch (Throwable e) {
             return new FrameBody.Failure(FailureKind.NO_RESULT, "The " + source + " failed on the server: " + e);
         }
@@ -119,8 +121,7 @@ record NodeRequests<R>(
             return new FrameBody.Failure(
                     FailureKind.NO_RESULT, RemoteArguments.tooLarge("result", bytes.length, "server", maxResultBytes));
         }
-        // The next command can modify the array before the network thread has sent it.
-        return new FrameBody.Result(new Payload(bytes.clone()));
+        return new FrameBody.Result(new Payload(bytes));
     }
 
     private static FrameBody failure(Throwable failure) {

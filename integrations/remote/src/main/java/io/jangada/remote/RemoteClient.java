@@ -6,9 +6,11 @@ import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
+import io.jangada.api.error.NodeFailedException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.internal.FullHeap;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.internal.RequestMemory;
 import io.jangada.core.model.NodeId;
@@ -45,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  *       A {@link Session} ensures that a command takes effect at most once, and exactly once if it has a result.
  *   <li><strong>Order</strong>: commands that are in progress together can take effect in any order.
  *   <li><strong>Errors</strong>: a future fails with a {@link RaftException} or a {@link NoResultException}. Cancelling
- *       it does not stop the request.
+ *       it does not stop the request. After an {@link Error} in its threads, the client continues or fails. A failed
+ *       client ends its requests, and rejects further ones with a {@link NodeFailedException}.
  *   <li><strong>Threads</strong>: all methods are thread-safe, and all except {@link #close} return at once. Futures
  *       complete on a pool of threads. A dependent action may block: the pool then grows, so that other requests wait
  *       only for milliseconds.
@@ -55,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteClient<R extends @Nullable Object> implements AutoCloseable {
     final Router router;
-    private final ClientContext context;
+    final ClientContext context;
     /** The group that exceptions name; null if this client is not for hosts. */
     private final @Nullable GroupId group;
 
@@ -84,7 +87,7 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         this.group = context.forHosts() ? router.group : null;
         this.session = new ClientSession(context, router);
         this.queue = new CallQueue(context);
-        this.newCalls = new LoopQueue<>(context.loop(), queue::add);
+        this.newCalls = new LoopQueue<>(context.network(), context.loop(), queue::add);
         this.afterClose = afterClose;
     }
 
@@ -161,6 +164,10 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
             if (sessionEnd != null) {
                 return rejected(closedException());
             }
+            Throwable earlierFailure = context.network().failure();
+            if (earlierFailure != null) {
+                return rejected(failedException(earlierFailure));
+            }
             int earlier = inProgress.get();
             boolean waits = earlier >= context.options().maxInFlight();
             if (waits && !context.options().waiting()) {
@@ -173,7 +180,17 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
                 return rejected(memory.rejection());
             }
             inProgress.incrementAndGet();
-            newCalls.add(call);
+            try {
+                context.calls().add(call);
+                context.calls().watch();
+                newCalls.add(call);
+            } catch (Error e) {
+                context.network().fail(e);
+            }
+        }
+        Throwable failure = context.network().failure();
+        if (failure != null) {
+            call.abandon(failure);
         }
         return call.future;
     }
@@ -203,14 +220,38 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
 
         @Override
         void onEnd(byte @Nullable [] result, @Nullable Throwable failure) {
-            queue.remove(this);
+            try {
+                queue.remove(this);
+                releaseMemory();
+                inProgress.decrementAndGet();
+                context.completions().add(() -> complete(result, failure));
+            } catch (Error e) {
+                context.network().fail(e);
+            }
+        }
+
+        private void complete(byte @Nullable [] result, @Nullable Throwable failure) {
+            if (failure == null) {
+                decode(result, decoder, future);
+            } else {
+                future.completeExceptionally(GroupErrors.named(group, failure));
+            }
+            context.calls().remove(this);
+        }
+
+        @Override
+        void abandon(Throwable cause) {
+            releaseMemory();
+            RaftException why = level == null
+                    ? new OutcomeUnknownException("The client has failed before the command had a reply; it may or may"
+                            + " not take effect. Read with another client whether it did. Cause: " + cause)
+                    : failedException(cause);
+            Network.BLOCKING.execute(FullHeap.repeating(() -> complete(null, why)));
+        }
+
+        private synchronized void releaseMemory() {
             memory.release(reservedBytes);
-            inProgress.decrementAndGet();
-            context.completions()
-                    .add(
-                            failure == null
-                                    ? () -> decode(result, decoder, future)
-                                    : () -> future.completeExceptionally(GroupErrors.named(group, failure)));
+            reservedBytes = 0;
         }
     }
 
@@ -224,6 +265,13 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         } catch (Throwable e) {
             future.completeExceptionally(new NoResultException(group, "The codec failed on the client: " + e, e));
         }
+    }
+
+    private static NodeFailedException failedException(Throwable cause) {
+        return new NodeFailedException(
+                "The client has failed after an error in its threads, such as a full heap, and the request had no"
+                        + " effect. Remove the cause, and create another client. Cause: " + cause,
+                cause);
     }
 
     static NodeClosedException closedException() {
@@ -246,7 +294,9 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
     CompletableFuture<?> endSession() {
         synchronized (lock) {
             if (sessionEnd == null) {
-                sessionEnd = CompletableFuture.completedFuture(queue).thenComposeAsync(this::abort, context.loop());
+                sessionEnd = context.network()
+                        .orFailure(CompletableFuture.completedFuture(queue)
+                                .thenComposeAsync(this::abort, context::execute));
             }
             return sessionEnd;
         }
@@ -331,19 +381,23 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         private ClientContext newContext(boolean forHosts) throws IOException {
             Network network = new Network("jangada-remote-client", 1, tls);
             EventLoop loop = network.threads.next();
-            Completions completions = new Completions(loop, Network.BLOCKING, SessionClock.system());
-            return new ClientContext(network, loop, completions, group, forHosts, options, maxMessageBytes);
+            Completions completions = new Completions(
+                    task -> network.execute(loop, task),
+                    task -> Network.BLOCKING.execute(network.guarded(task)),
+                    SessionClock.system());
+            CallsInProgress calls = new CallsInProgress(network, loop);
+            return new ClientContext(network, loop, completions, calls, group, forHosts, options, maxMessageBytes);
         }
 
         private RemoteClient<R> clientOn(ClientContext context, ServerLinks links) {
             Router router = new Router(context, links, GroupId.FIRST);
-            context.loop().execute(router::start);
-            context.loop().execute(links::start);
+            context.execute(router::start);
+            context.execute(links::start);
             return new RemoteClient<>(context, router, codec, closed -> context.close(links));
         }
 
         private RemoteHosts<R> hostsOn(ClientContext context, ServerLinks links) {
-            context.loop().execute(links::start);
+            context.execute(links::start);
             return new RemoteHosts<>(context, links, codec);
         }
 

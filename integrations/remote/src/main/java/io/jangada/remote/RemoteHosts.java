@@ -69,14 +69,14 @@ public final class RemoteHosts<R extends @Nullable Object> implements AutoClosea
 
     private Router newRouter(GroupId group) {
         Router router = new Router(context, links, group);
-        context.loop().execute(router::start);
+        context.execute(router::start);
         return router;
     }
 
     private void release(RemoteClient<R> client) {
         synchronized (clients) {
             if (clients.remove(client.router.group, client)) {
-                context.loop().execute(client.router::close);
+                context.execute(client.router::close);
             }
         }
     }

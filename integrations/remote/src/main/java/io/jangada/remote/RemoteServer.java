@@ -21,6 +21,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -44,13 +46,58 @@ public final class RemoteServer implements AutoCloseable {
     /** Limits the rejections that one read can cause, because the memory budget does not count them. */
     private static final int MAX_READ_BYTES = 16 << 10;
 
-    private final Network network;
-    private final ServerContext context;
+    private final NetworkSource networks;
     private final InetSocketAddress address;
+    volatile Network network;
+    private volatile ServerContext context;
 
-    private RemoteServer(Network network, ServerContext context, InetSocketAddress listen) throws IOException {
-        this.network = network;
+    /** Guarded by the lock of this object, as are the writes of the previous two fields. */
+    private boolean closed;
+
+    private interface NetworkSource {
+        Network create() throws IOException;
+    }
+
+    private RemoteServer(NetworkSource networks, ServerContext context, InetSocketAddress listen) throws IOException {
+        this.networks = networks;
+        this.network = networks.create();
         this.context = context;
+        try {
+            address = listen(network, context, listen);
+            network.onFailure(this::restart);
+        } catch (Throwable e) {
+            network.close();
+            throw e;
+        }
+    }
+
+    /** Replaces the threads and connections after an error. Clients repeat their requests, so nothing is lost. */
+    private void restart(Throwable cause) {
+        LOG.error("The server on {} reopens its port after an error in its threads", address, cause);
+        while (!reopen()) {
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+        }
+    }
+
+    private synchronized boolean reopen() {
+        if (!closed) {
+            network.close();
+            context.connections.forEach(context.services::unwatch);
+            context = new ServerContext(context.group, context.forHost, context.limits, context.services);
+            try {
+                network = networks.create();
+                InetSocketAddress unused = listen(network, context, address);
+            } catch (IOException | RuntimeException e) {
+                LOG.error("Cannot reopen the port {}. The server tries again: {}", address, e.toString());
+                return false;
+            }
+            network.onFailure(this::restart);
+        }
+        return true;
+    }
+
+    private static InetSocketAddress listen(Network network, ServerContext context, InetSocketAddress listen)
+            throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(network.threads)
                 .channel(NioServerSocketChannel.class)
@@ -72,8 +119,8 @@ public final class RemoteServer implements AutoCloseable {
                             + bound.cause() + ". Use an address of this machine and a free port",
                     bound.cause());
         }
-        network.channels.add(bound.channel());
-        address = (InetSocketAddress) bound.channel().localAddress();
+        network.addPort(bound.channel());
+        return (InetSocketAddress) bound.channel().localAddress();
     }
 
     /**
@@ -159,7 +206,8 @@ public final class RemoteServer implements AutoCloseable {
 
     /** Closes the port and all connections, but no node. Clients repeat their open requests on other members. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed = true;
         network.close();
         context.services.close();
     }
@@ -249,7 +297,7 @@ public final class RemoteServer implements AutoCloseable {
             ServerContext context =
                     new ServerContext(group, only == null, limits, new GroupServices(only == null, addresses));
             int threads = Math.min(4, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
-            Network network = new Network("jangada-remote-server", threads, tls);
+            RemoteTls credentials = tls;
             RemoteServer server;
             try {
                 if (only != null) {
@@ -257,9 +305,9 @@ public final class RemoteServer implements AutoCloseable {
                             GroupId.FIRST,
                             new NodeRequests<>(only.node, only.codec, queries, limits.maxMessageBytes()));
                 }
-                server = new RemoteServer(network, context, listen);
+                server = new RemoteServer(
+                        () -> new Network("jangada-remote-server", threads, credentials), context, listen);
             } catch (Throwable e) {
-                network.close();
                 context.services.close();
                 throw e;
             }

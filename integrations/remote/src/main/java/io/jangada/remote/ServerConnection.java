@@ -20,6 +20,7 @@ final class ServerConnection extends Connection {
     private final ServerContext server;
     private final MemoryBudget.Share memory;
     private final LoopQueue<Reply> replies;
+    private final Runnable updateViews = this::updateViews;
 
     /** The watched groups whose current view the client lacks. Guarded by its own lock, because nodes add to it. */
     private final Set<GroupId> changedViews = new LinkedHashSet<>();
@@ -45,7 +46,7 @@ final class ServerConnection extends Connection {
         this.server = server;
         this.memory = server.memory.newShare();
         this.replies = new LoopQueue<>(
-                channel.eventLoop(), reply -> send(reply.request(), reply.body(), reply.reservedBytes()));
+                network, channel.eventLoop(), reply -> send(reply.request(), reply.body(), reply.reservedBytes()));
     }
 
     @Override
@@ -178,12 +179,16 @@ final class ServerConnection extends Connection {
         GroupId group = requireNonNull(arrivingFor).group;
         long requestBytes = arrivingBytes;
         return reply -> {
-            long replyBytes = MemoryBudget.costOf(
-                    reply instanceof FrameBody.Result result ? result.payload().bytes().length : 0);
-            if (memory.exchange(group, requestBytes, replyBytes)) {
-                replies.add(new Reply(request, reply, replyBytes));
-            } else {
-                replies.add(new Reply(request, noMemory(withoutMemory), requestBytes));
+            try {
+                long replyBytes = MemoryBudget.costOf(
+                        reply instanceof FrameBody.Result result ? result.payload().bytes().length : 0);
+                if (memory.exchange(group, requestBytes, replyBytes)) {
+                    replies.add(new Reply(request, reply, replyBytes));
+                } else {
+                    replies.add(new Reply(request, noMemory(withoutMemory), requestBytes));
+                }
+            } catch (Error e) {
+                network.fail(e);
             }
         };
     }
@@ -204,7 +209,7 @@ final class ServerConnection extends Connection {
     void viewChanged(GroupId group) {
         synchronized (changedViews) {
             if (changedViews.add(group) && changedViews.size() == 1) {
-                Network.runUnlessClosed(channel.eventLoop(), this::updateViews);
+                network.execute(channel.eventLoop(), updateViews);
             }
         }
     }

@@ -53,7 +53,7 @@ final class ServerLink {
     /** Looks up the host, whose addresses can change, and connects to it. */
     void connect() {
         InetSocketAddress name = RemoteArguments.address(address);
-        Network.BLOCKING.execute(() -> {
+        Network.BLOCKING.execute(client.network().guarded(() -> {
             Runnable next;
             try {
                 List<InetAddress> hosts = List.of(InetAddress.getAllByName(name.getHostString()));
@@ -61,8 +61,8 @@ final class ServerLink {
             } catch (UnknownHostException e) {
                 next = () -> disconnected("its host name cannot be resolved");
             }
-            Network.runUnlessClosed(client.loop(), next);
-        });
+            client.execute(next);
+        }));
     }
 
     private void dial(InetSocketAddress name, List<InetAddress> hosts) {
@@ -84,7 +84,7 @@ final class ServerLink {
                 })
                 .connect(hosts.get(0), name.getPort());
         // If no socket can be created, Netty calls the listener on another thread.
-        dialed.addListener(done -> Network.runUnlessClosed(client.loop(), () -> {
+        dialed.addListener(done -> client.execute(() -> {
             if (!done.isSuccess() && hosts.size() > 1) {
                 dial(name, hosts.subList(1, hosts.size()));
             } else if (!done.isSuccess()) {

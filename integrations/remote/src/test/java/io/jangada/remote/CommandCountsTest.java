@@ -42,7 +42,9 @@ class CommandCountsTest {
             return method.invoke(loop, arguments);
         });
         Completions completions = new Completions(loop, Network.BLOCKING, SessionClock.system());
-        ClientContext context = new ClientContext(network, counted, completions, "default", false, PATIENT, 1_000);
+        CallsInProgress open = new CallsInProgress(network, loop);
+        ClientContext context =
+                new ClientContext(network, counted, completions, open, "default", false, PATIENT, 1_000);
         ServerLinks links = new ServerLinks(context, List.of(address(group.serve(1))));
         Router router = new Router(context, links, GroupId.FIRST);
         loop.execute(router::start);
@@ -92,11 +94,12 @@ class CommandCountsTest {
     }
 
     @Test
-    void oneTaskDeliversAllItemsOfALoopQueueEvenIfOneFails() {
+    void oneTaskDeliversAllItemsOfALoopQueueEvenIfOneFails() throws Exception {
         List<Runnable> tasks = new ArrayList<>();
         List<Integer> received = new ArrayList<>();
         EventLoop loop = loopWith((proxy, method, arguments) -> tasks.add((Runnable) arguments[0]));
-        LoopQueue<String> mailbox = new LoopQueue<>(loop, item -> received.add(Integer.valueOf(item)));
+        Network network = group.own(new Network("unused", 1, null));
+        LoopQueue<String> mailbox = new LoopQueue<>(network, loop, item -> received.add(Integer.valueOf(item)));
         List.of("1", "no number", "3").forEach(mailbox::add);
         tasks.remove(0).run();
         mailbox.add("4");

@@ -1,10 +1,11 @@
 package io.jangada.spring;
 
 import io.jangada.api.RaftNode;
-import io.jangada.session.SessionClock;
+import io.jangada.api.internal.FullHeap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Finds the node of a coordination. An instance becomes a member after its start if its name resolves late. */
@@ -12,13 +13,18 @@ final class LateNode implements AutoCloseable {
     final CompletableFuture<RaftNode<?>> found = new CompletableFuture<>();
 
     LateNode(Supplier<Optional<RaftNode<?>>> source) {
-        poll(source);
+        source.get().ifPresent(found::complete);
+        if (!found.isDone()) {
+            Thread thread = new Thread(FullHeap.repeating(() -> poll(source)), "jangada-late-node");
+            thread.setDaemon(true);
+            thread.start();
+        }
     }
 
     private void poll(Supplier<Optional<RaftNode<?>>> source) {
-        source.get().ifPresent(found::complete);
-        if (!found.isDone()) {
-            SessionClock.system().after(TimeUnit.SECONDS.toNanos(1), () -> poll(source));
+        while (!found.isDone()) {
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            source.get().ifPresent(found::complete);
         }
     }
 

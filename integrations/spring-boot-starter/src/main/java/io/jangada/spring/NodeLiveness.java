@@ -2,6 +2,7 @@ package io.jangada.spring;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
+import io.jangada.api.internal.FullHeap;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -14,9 +15,12 @@ record NodeLiveness(CompletableFuture<RaftNode<?>> node) implements ApplicationL
 
     @Override
     public void onApplicationEvent(ApplicationReadyEvent ready) {
+        // The status of a failed node does not change again, so a lost event would not be repeated.
+        Runnable report = FullHeap.repeating(
+                () -> AvailabilityChangeEvent.publish(ready.getApplicationContext(), LivenessState.BROKEN));
         node.thenAccept(running -> running.onStatusChange(status -> {
             if (status.health() == NodeStatus.Health.FAILED) {
-                AvailabilityChangeEvent.publish(ready.getApplicationContext(), LivenessState.BROKEN);
+                report.run();
             }
         }));
     }

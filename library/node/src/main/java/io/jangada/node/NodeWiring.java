@@ -74,6 +74,7 @@ import io.jangada.node.running.CurrentConfig;
 import io.jangada.node.running.InboxWriter;
 import io.jangada.node.running.NodeLifecycle;
 import io.jangada.node.running.NodeParts;
+import io.jangada.node.thread.OpenCalls;
 import io.jangada.node.thread.UserCalls;
 import io.jangada.node.time.ClockSurvey;
 import io.jangada.node.time.GroupTime;
@@ -213,8 +214,9 @@ final class NodeWiring<R extends @Nullable Object> {
                         raft, inbox, workers.journal(), applier, standing, fitness, reports, watchdog));
         Duties duties = duties(firstId);
         var steps = new CoreSteps(initial, raft, standing, executor, submitter, reports, fitness, duties, inbox, clock);
+        OpenCalls open = workers.callbacks().openCalls();
         NodeLoop<R> created =
-                new NodeLoop<>(steps, inbox, standing, duties, submitter, executor, reports, timers, clock);
+                new NodeLoop<>(steps, inbox, standing, duties, submitter, executor, reports, timers, open, clock);
         return new NodeParts<>(
                 self,
                 created,

@@ -15,6 +15,7 @@ import io.jangada.node.life.Standing;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.RequestErrors;
+import io.jangada.node.thread.OpenCalls;
 import io.jangada.node.thread.Outbox;
 import java.time.Duration;
 import java.util.List;
@@ -44,11 +45,15 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     private final EffectExecutor<R> executor;
     private final LoopReports reports;
     private final LoopTimers timers;
+    private final OpenCalls calls;
     private final Clock clock;
     /** The time of the next checks, and the part of it that the duties and the watchdog have asked for. */
     private long dueNanos;
 
     private long dutyNanos;
+
+    /** True once the calls that an error may have lost have been failed. */
+    private boolean lostCallsFailed;
 
     public NodeLoop(
             CoreSteps steps,
@@ -59,6 +64,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             EffectExecutor<R> executor,
             LoopReports reports,
             LoopTimers timers,
+            OpenCalls calls,
             Clock clock) {
         this.steps = steps;
         this.raft = steps.raft();
@@ -69,6 +75,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.executor = executor;
         this.reports = reports;
         this.timers = timers;
+        this.calls = calls;
         this.clock = clock;
     }
 
@@ -92,6 +99,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         try {
             return step(nowNanos);
         } catch (Throwable e) {
+            lostCallsFailed = false;
             inbox.crash(e);
             throw e;
         }
@@ -229,6 +237,10 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         // With a full heap, this throws before a request has left its queue.
         RaftException unused = why.toException();
         failRequests(why::toException);
+        if (!lostCallsFailed && (why.cause() instanceof Error || inbox.crashCause() != null)) {
+            calls.all().forEach(call -> call.abandon(why.toException()));
+            lostCallsFailed = true;
+        }
         while (inbox.pollReport() != null || inbox.pollMessage() != null) {
             // A failed node ignores them.
         }

@@ -76,6 +76,7 @@ public final class OpenRequests<R> {
     }
 
     public void add(Request.Propose<R> proposal) {
+        proposal.future.accepted();
         proposals.add(nextId++, proposal);
     }
 
@@ -103,6 +104,7 @@ public final class OpenRequests<R> {
     }
 
     public void add(GroupOperation operation) {
+        operation.future().accepted();
         if (operation instanceof GroupOperation.Change change) {
             changes.put(nextId++, change);
         } else {

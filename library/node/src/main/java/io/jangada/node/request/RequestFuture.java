@@ -1,13 +1,14 @@
 package io.jangada.node.request;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.GroupScope;
 import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.thread.OpenCalls;
 import io.jangada.node.thread.UserCalls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +22,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result
  */
-public final class RequestFuture<T> extends CompletableFuture<T> {
-    private final Executor callbacks;
+public final class RequestFuture<T> extends CompletableFuture<T> implements OpenCalls.Call {
+    private final @Nullable CallbackExecutor callbacks;
     private final @Nullable UserCalls completingCalls;
     private final @Nullable GroupId group;
     private volatile boolean completing;
     private volatile boolean quiet;
+    private OpenCalls.@Nullable Page page;
+    private int slot;
+
+    /** Only for the thread of the loop. */
+    private boolean mayTakeEffect;
 
     /** Creates the future of a request of the node itself. All its callbacks run on the completing thread. */
     public RequestFuture() {
-        this(Runnable::run, null, null);
+        this(null, null, null);
     }
 
     /**
@@ -42,12 +48,32 @@ public final class RequestFuture<T> extends CompletableFuture<T> {
      */
     public RequestFuture(CallbackExecutor executor, @Nullable UserCalls calls) {
         this(executor, calls, executor.group());
+        executor.openCalls().add(this);
     }
 
-    private RequestFuture(Executor callbacks, @Nullable UserCalls calls, @Nullable GroupId group) {
+    private RequestFuture(@Nullable CallbackExecutor callbacks, @Nullable UserCalls calls, @Nullable GroupId group) {
         this.callbacks = callbacks;
         this.completingCalls = calls;
         this.group = group;
+    }
+
+    @Override
+    public void listedAt(OpenCalls.Page atPage, int atSlot) {
+        page = atPage;
+        slot = atSlot;
+    }
+
+    /** Records that the loop has accepted a request that changes the group. */
+    public void accepted() {
+        mayTakeEffect = true;
+    }
+
+    @Override
+    public void abandon(RuntimeException noEffect) {
+        fail(
+                mayTakeEffect
+                        ? new OutcomeUnknownException("the request may or may not take effect: " + noEffect.getMessage())
+                        : noEffect);
     }
 
     /** Marks a request whose work causes no event for listeners. */
@@ -62,7 +88,7 @@ public final class RequestFuture<T> extends CompletableFuture<T> {
     /** Returns a future that, like this one, cannot be waited for on the thread that completes it. */
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new RequestFuture<>(Runnable::run, completingCalls, group);
+        return new RequestFuture<>(null, completingCalls, group);
     }
 
     private void requireOtherThread() {
@@ -99,7 +125,19 @@ public final class RequestFuture<T> extends CompletableFuture<T> {
         if (group != null && why instanceof RaftException known) {
             known.initGroup(group);
         }
-        return super.completeExceptionally(why);
+        return released(super.completeExceptionally(why));
+    }
+
+    @Override
+    public boolean complete(@Nullable T result) {
+        return released(super.complete(result));
+    }
+
+    private boolean released(boolean result) {
+        if (page != null) {
+            page.release(slot);
+        }
+        return result;
     }
 
     public void succeed(@Nullable T result) {
@@ -114,7 +152,16 @@ public final class RequestFuture<T> extends CompletableFuture<T> {
     private void completeOnCallbackThread(Runnable completion) {
         if (!completing && !isDone()) {
             completing = true;
-            callbacks.execute(completion);
+            try {
+                if (callbacks == null) {
+                    completion.run();
+                } else {
+                    callbacks.executeUntilDone(completion);
+                }
+            } catch (Error e) {
+                completing = false;
+                throw e;
+            }
         }
     }
 }

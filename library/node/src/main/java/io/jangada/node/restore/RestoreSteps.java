@@ -263,6 +263,7 @@ final class RestoreSteps {
         }
         verdict.join();
         step = Step.COMMIT;
+        request.future.accepted();
         append(new Event.AppendRestore(LoggedBackup.decision(firstIndex)));
         return true;
     }

@@ -1,6 +1,7 @@
 package io.jangada.node.thread;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.FullHeap;
 import io.jangada.api.internal.GroupScope;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,8 @@ public final class CallbackExecutor implements Executor {
     private final Map<Thread, UserCalls.Call> running = new ConcurrentHashMap<>();
     private final AtomicLong callNumber = new AtomicLong();
 
+    private final OpenCalls openCalls = new OpenCalls();
+
     /** @param group the group of the node if it runs on a host, otherwise null */
     public CallbackExecutor(@Nullable GroupId group) {
         this.group = group;
@@ -36,6 +39,11 @@ public final class CallbackExecutor implements Executor {
     /** Returns the group that log lines and exceptions name; null if the node runs on no host. */
     public @Nullable GroupId group() {
         return group;
+    }
+
+    /** Returns the calls whose futures use this executor. */
+    public OpenCalls openCalls() {
+        return openCalls;
     }
 
     /** Starts using threads with this name. */
@@ -55,12 +63,30 @@ public final class CallbackExecutor implements Executor {
 
     @Override
     public void execute(Runnable task) {
+        execute(task, false);
+    }
+
+    /** Runs an idempotent task, and repeats it while the heap is full. */
+    public void executeUntilDone(Runnable task) {
+        execute(task, true);
+    }
+
+    private void execute(Runnable task, boolean repeats) {
         Executor pool = executor;
         if (pool == null) {
             task.run();
         } else {
+            Runnable attempt = () -> run(task);
+            Runnable work = repeats ? FullHeap.repeating(attempt) : attempt;
+            Runnable counted = () -> {
+                try {
+                    work.run();
+                } finally {
+                    unfinished.decrementAndGet();
+                }
+            };
             unfinished.incrementAndGet();
-            pool.execute(() -> run(task));
+            pool.execute(counted);
         }
     }
 
@@ -71,7 +97,6 @@ public final class CallbackExecutor implements Executor {
             GroupScope.run(group, task);
         } finally {
             running.remove(thread);
-            unfinished.decrementAndGet();
         }
     }
 
