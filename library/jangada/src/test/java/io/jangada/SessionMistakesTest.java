@@ -3,6 +3,7 @@ package io.jangada;
 import static io.jangada.rig.Outcomes.bytes;
 import static io.jangada.rig.Outcomes.failure;
 import static io.jangada.rig.Outcomes.until;
+import static io.jangada.rig.Outcomes.untilFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,9 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.core.config.Limits;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionCommand;
@@ -83,9 +87,10 @@ class SessionMistakesTest {
     void aLogWithRefusedCommandsStillOpens() throws Exception {
         // Without validation, as up to release 0.5.0.
         RaftNode<SessionReply<String>> old = nodes.restart(hidden());
-        assertThat(old.propose(bytes("first")).join()).isInstanceOf(SessionReply.Refused.class);
         open(old).submit(bytes("a")).join();
-        old.propose(bytes("last")).join();
+        assertThat(old.propose(bytes("last")).join()).isInstanceOf(SessionReply.Refused.class);
+        nodes.stopAll();
+        Files.deleteIfExists(nodes.path("n1/SESSIONS"));
 
         var node = nodes.restart(wrap(new Text()));
         assertThat(open(node).submit(bytes("b")).join()).isEqualTo("ab");
@@ -112,23 +117,58 @@ class SessionMistakesTest {
         assertThat(nodes.restart(new Text()).propose(bytes("c")).join()).contains("a", "b", "c");
     }
 
-    @Test
-    void aFileOpensALogWithOnlyRefusedCommands() throws Exception {
-        RaftNode<SessionReply<String>> node = nodes.restart(hidden());
-        assertThat(node.propose(bytes("plain")).join()).isInstanceOf(SessionReply.Refused.class);
-        node.readBarrier().join();
-        nodes.restart(wrap(new Text())).readBarrier().join();
+    /** Releases up to 0.5.0 write this log if sessions are added, and also if they refuse a first command. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogThatCannotBeJudgedNeedsAConfirmation(boolean isWrapped) throws Exception {
+        nodes.restart(new Text());
+        Path withoutSessions = Files.createFile(nodes.path("n1/NO_SESSIONS"));
+        RaftNode<String> old = nodes.restart(new Text());
+        old.propose(bytes("plain")).join();
+        long id = old.proposeForPosition(SessionCommand.open(0)).join().position().index();
+        old.propose(SessionCommand.of(id, 1, 0, 0, bytes("a"))).join();
+        Files.delete(withoutSessions);
 
-        // Release 0.5.0 does not write this file.
-        Path mark = nodes.path("n1/SESSIONS");
-        Files.delete(mark);
-        assertThatThrownBy(() -> nodes.restart(wrap(new Text()))).hasMessageContaining("create the file SESSIONS");
-        Files.createFile(mark);
-        try (LogLines log = new LogLines("io.jangada")) {
-            assertThat(open(nodes.restart(wrap(new Text()))).submit(bytes("a")).join())
-                    .isEqualTo("a");
-            log.await("1 commands in the log have no session");
+        assertThatThrownBy(() -> nodes.restart(isWrapped ? hidden() : wrap(new Text()))
+                        .readBarrier()
+                        .join())
+                .hasMessageContaining("create the file SESSIONS");
+        Files.createFile(nodes.path("n1/SESSIONS"));
+        assertThat(open(nodes.restart(wrap(new Text()))).submit(bytes("b")).join())
+                .isEqualTo("ab");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewMemberThatDiffersFromItsGroupStops(boolean groupHasSessions) throws Exception {
+        RaftNode<?> first;
+        if (groupHasSessions) {
+            var node = nodes.restart(wrap(new Text()));
+            open(node).submit(bytes("a")).join();
+            first = node;
+        } else {
+            first = nodes.restart(new Text());
+            first.propose(bytes("a")).join();
         }
+        RaftNode<?> second = groupHasSessions
+                ? nodes.start(nodes.node(2, new Text()).join())
+                : nodes.start(nodes.node(2, hidden()).join());
+        first.changeMembership(
+                MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(2), nodes.info(2))), Duration.ofMinutes(1));
+
+        untilFailed(second);
+        assertThat(second.status().failure())
+                .hasMessageContaining(groupHasSessions ? "the file NO_SESSIONS" : "the file SESSIONS");
+    }
+
+    @Test
+    void aClientCannotStopAGroupWithTheBytesOfASession() throws Exception {
+        RaftNode<String> node = nodes.restart(new Text());
+        node.propose(bytes("a")).join();
+
+        assertThat(failure(node.propose(SessionCommand.of(1, 1, 0, 0, bytes("x")))))
+                .isInstanceOf(CommandRejectedException.class);
+        assertThat(node.propose(bytes("b")).join()).isEqualTo("ab");
     }
 
     @ParameterizedTest
@@ -145,6 +185,8 @@ class SessionMistakesTest {
                 .isEqualTo("ab");
         Files.createFile(nodes.path("n1/NO_SESSIONS"));
         assertThat(nodes.restart(new Text()).propose(bytes("c")).join()).endsWith("c");
+        assertThat(failure(nodes.restart(wrap(new Text())).readBarrier()))
+                .hasMessageContaining("delete the file NO_SESSIONS");
     }
 
     @Test

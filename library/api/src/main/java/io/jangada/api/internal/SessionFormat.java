@@ -118,7 +118,11 @@ public final class SessionFormat {
 
     /** Returns whether an entry is a command that a session of an earlier entry can execute. */
     public static boolean isExecute(Entry entry) {
-        byte[] command = entry.payload();
+        return isExecute(entry.payload(), entry.index());
+    }
+
+    /** Returns whether a session can execute this command at this index. */
+    public static boolean isExecute(byte[] command, long index) {
         int payloadBytes = command.length - EXECUTE_HEADER_BYTES;
         // A node without sessions asks this for each command, which must not cost an exception.
         if (payloadBytes < 0
@@ -128,7 +132,7 @@ public final class SessionFormat {
             return false;
         }
         Header header = headerOf(command);
-        return header != null && header.sessionId < entry.index();
+        return header != null && header.sessionId < index;
     }
 
     /** Lowers the clock value of a session command to a limit. Leaves the own commands of a wrapper unchanged. */

@@ -309,7 +309,6 @@ final class ApplyCursor<R> {
             }
             skips.batchEnded(lastIndex);
             failReplaced();
-            sessions.reportRefusals(lastIndex);
             timer.batchEnded(lastIndex - appliedIndex, lastIndex);
             appliedIndex = lastIndex;
         }

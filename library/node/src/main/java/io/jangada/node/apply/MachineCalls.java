@@ -87,7 +87,7 @@ final class MachineCalls<R> {
     RaftException rejection(byte[] command) {
         try {
             stateMachine.validateProposal(command);
-            return null;
+            return sessions.rejection(command);
         } catch (Throwable e) {
             return new CommandRejectedException("StateMachine.validateProposal rejects the command: " + e, e);
         }

@@ -4,6 +4,8 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
+import io.jangada.api.error.CommandRejectedException;
+import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.NoSessionException;
 import io.jangada.api.internal.SessionFormat;
 import io.jangada.api.internal.SessionListener;
@@ -27,10 +29,10 @@ import org.slf4j.LoggerFactory;
  * The only part of the node that knows sessions (decision 0011). It detects data from before the state machine got or
  * lost its sessions, and tracks their time. Only for the thread of the {@link Applier}, except where noted.
  *
- * <p>Sessions refuse the commands of a log without sessions, which would lose their data. But a group with sessions
- * also logs the commands that it refuses, up to release 0.5.0 or if a wrapper omits the validation. So a log with
- * refused commands is unusable only if no session has executed a command, and this node must not add one before it
- * knows that. The first executed command is recorded in the folder. Without that record, the node examines its log.
+ * <p>Sessions refuse the commands of a log without sessions, which would lose their data. A group with sessions can log
+ * such commands too, up to release 0.5.0 or if a wrapper omits the validation. They are known to have had no effect only
+ * if a session has executed a command before them. Otherwise the node stops, until its owner creates a file. The node
+ * creates that file at the first executed command. Without the file, it examines its log.
  */
 public final class SessionChecks implements SessionListener {
     private static final Logger LOG = LoggerFactory.getLogger(SessionChecks.class);
@@ -42,7 +44,7 @@ public final class SessionChecks implements SessionListener {
     private enum Verdict {
         /** No applied command shows it yet. Proposals wait until this node has caught up. */
         UNKNOWN,
-        /** The sessions have refused commands, and executed none. Proposals wait; see {@link ApplyMode#DOUBT}. */
+        /** The sessions have refused a command before they executed one. Proposals wait; see {@link ApplyMode#DOUBT}. */
         IN_DOUBT,
         ACCEPTED
     }
@@ -51,6 +53,7 @@ public final class SessionChecks implements SessionListener {
     private final Inbox<?> inbox;
     private final FolderMarks marks;
     private final long lastAtStart;
+    private final boolean ignoresSessionData;
 
     private volatile boolean hasSessions;
     private volatile Verdict verdict;
@@ -61,9 +64,10 @@ public final class SessionChecks implements SessionListener {
     private boolean hasExecuted;
     private boolean isRecorded;
     private long refusals;
-    private long reportedRefusals;
     private long codecFailures;
-    private boolean ignoresSessionData;
+
+    /** True once a command or a snapshot has shown that the state machine has no sessions. */
+    private volatile boolean lacksSessions;
 
     SessionChecks(StateMachine<?> machine, Storage log, StartState start, Inbox<?> inbox, FolderMarks marks) {
         this.machine = machine;
@@ -94,16 +98,18 @@ public final class SessionChecks implements SessionListener {
         try {
             for (long next = 1; log.recovered().firstIndex() == 1 && next <= lastAtStart; ) {
                 List<Entry> entries = log.read(next, lastAtStart, 1 << 20);
-                List<Entry> commands = entries.stream()
-                        .filter(entry -> entry.type() == EntryType.COMMAND)
-                        .toList();
-                if (entries.isEmpty() || commands.stream().anyMatch(SessionFormat::isExecute)) {
-                    return !entries.isEmpty();
+                if (entries.isEmpty()) {
+                    return false;
                 }
-                any |= !commands.isEmpty();
-                plain += commands.stream()
-                        .filter(each -> failureOf(each.payload()) instanceof NoSessionException)
-                        .count();
+                for (Entry each : entries) {
+                    if (each.type() != EntryType.COMMAND) {
+                        continue;
+                    } else if (plain == 0 && SessionFormat.isExecute(each)) {
+                        return true;
+                    }
+                    any = true;
+                    plain += failureOf(each.payload()) instanceof NoSessionException ? 1 : 0;
+                }
                 next += entries.size();
             }
         } catch (IOException e) {
@@ -172,25 +178,33 @@ public final class SessionChecks implements SessionListener {
 
     @Override
     public void refused() {
-        refusals++;
+        // The file NO_SESSIONS shows that such a command may have been executed, whatever precedes it.
+        if (!hasExecuted || refusals > 0 || ignoresSessionData) {
+            refusals++;
+        }
     }
 
     /** Checks a command that the state machine has applied. */
     void applied(Entry command) {
-        boolean isNew = command.index() > lastAtStart;
         if (!hasSessions) {
             if (SessionFormat.isExecute(command)) {
-                // Any client can send such bytes, so they do not stop a running group.
-                foundSessionData("the command at index " + command.index(), !isNew);
+                foundSessionData("the command at index " + command.index());
+            }
+            if (!lacksSessions) {
+                lacksSessions = true;
             }
             return;
         }
-        if (verdict != Verdict.ACCEPTED) {
-            // If the validation accepts a refused command, a member with the same code can have proposed it.
-            boolean fits = isNew && !isInDoubt() && (refusals == 0 || failureOf(command.payload()) == null);
-            verdict = fits || hasExecuted ? Verdict.ACCEPTED : refusals > 0 ? Verdict.IN_DOUBT : Verdict.UNKNOWN;
+        if (ignoresSessionData && refusals > 0) {
+            throw new UnusableStateException("Cannot run with sessions: the command at index " + command.index()
+                    + " has no session, so its data would be lost. " + NoSessionException.MIGRATION
+                    + ". If the data is not needed, delete " + marks.describe(Mark.NO_SESSIONS));
         }
-        if (!isRecorded && hasExecuted && SessionFormat.isExecute(command)) {
+        if (verdict != Verdict.ACCEPTED) {
+            boolean isNew = command.index() > lastAtStart;
+            verdict = refusals > 0 ? Verdict.IN_DOUBT : isNew || hasExecuted ? Verdict.ACCEPTED : Verdict.UNKNOWN;
+        }
+        if (!isRecorded && hasExecuted && !isInDoubt() && SessionFormat.isExecute(command)) {
             isRecorded = true;
             // If a crash loses the file, the next start finds this command in the log.
             marks.later(() -> marks.write(Mark.SESSIONS.name(), true));
@@ -201,22 +215,30 @@ public final class SessionChecks implements SessionListener {
     void restored(int magic) {
         verdict = Verdict.ACCEPTED;
         if (!hasSessions && magic == SessionFormat.TABLE_MAGIC) {
-            foundSessionData("the snapshot", true);
+            foundSessionData("the snapshot");
+        }
+        lacksSessions = !hasSessions;
+    }
+
+    private void foundSessionData(String where) {
+        if (!ignoresSessionData) {
+            throw new UnusableStateException("Cannot run without sessions: " + where + " was written with sessions,"
+                    + " but the state machine has none, so it can lose data. Wrap it in a SessionStateMachine again."
+                    + " If it reads this format itself, or the data is not needed, create "
+                    + marks.describe(Mark.NO_SESSIONS) + ", and restart the node");
         }
     }
 
-    private void foundSessionData(String where, boolean stops) {
-        if (ignoresSessionData) {
-            return;
-        }
-        String text = where + " was written with sessions, but the state machine has none, so it can lose data. Wrap"
-                + " it in a SessionStateMachine again. If it reads this format itself, or the data is not needed,"
-                + " create " + marks.describe(Mark.NO_SESSIONS) + ", and restart the node";
-        if (stops) {
-            throw new UnusableStateException("Cannot run without sessions: " + text);
-        }
-        ignoresSessionData = true;
-        LOG.warn(inGroup("{}"), text);
+    /** Rejects a proposal at which all members would stop, because any client can send its bytes. Thread-safe. */
+    @Nullable
+    RaftException rejection(byte[] command) {
+        return lacksSessions && !hasSessions && !ignoresSessionData && SessionFormat.isExecute(command, Long.MAX_VALUE)
+                ? new CommandRejectedException(
+                        "The command has the format of a session, but the state machine has no sessions. Wrap it in a"
+                                + " SessionStateMachine, or create " + marks.describe(Mark.NO_SESSIONS)
+                                + " on each member",
+                        new IllegalArgumentException("a command of a session"))
+                : null;
     }
 
     @Override
@@ -227,21 +249,6 @@ public final class SessionChecks implements SessionListener {
                             + " Correct the codec"),
                     codecFailures,
                     why);
-        }
-    }
-
-    /** Warns of refused commands after the replay of the log, and again when their number has doubled. */
-    void reportRefusals(long appliedIndex) {
-        if (refusals > 2 * reportedRefusals && appliedIndex >= lastAtStart && verdict == Verdict.ACCEPTED) {
-            reportedRefusals = refusals;
-            LOG.warn(
-                    inGroup("{} commands in the log have no session, and have no effect. If the group has run without"
-                            + " sessions, their data is missing: see \"Add sessions to existing data\" in the manual"),
-                    reportedRefusals);
-            if (!hasExecuted) {
-                // The next start would otherwise reject this log.
-                marks.write(Mark.SESSIONS.name(), true);
-            }
         }
     }
 
