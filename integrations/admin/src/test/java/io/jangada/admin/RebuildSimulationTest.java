@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.NodeStatus;
+import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
@@ -14,6 +15,8 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.seeds.Seeds;
+import io.jangada.storage.PortableSnapshot;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,14 +35,18 @@ final class RebuildSimulationTest {
         Hosts(long seed, int count) {
             time = new SimulatedTime(seed);
             all = SimulatedHost.startAll(time, count);
-            admin = new GroupAdmin(
-                    all.stream().map(host -> "127.0.0.1:" + host.id).toList(),
-                    new AdminCalls(new SimulatedCalls("operator", time, all), null),
-                    Duration.ofSeconds(30));
+            admin = adminOf(time, all);
             admin.create(GROUP, all.stream().map(host -> host.id).toList());
             admin.members(GROUP);
             time.sleepUntil(all.get(0).node().orElseThrow().propose("a".getBytes(UTF_8))::isDone);
             assertThat(admin.compare(GROUP).equal()).hasSize(count);
+        }
+
+        static GroupAdmin adminOf(SimulatedTime time, List<SimulatedHost> all) {
+            return new GroupAdmin(
+                    all.stream().map(host -> "127.0.0.1:" + host.id).toList(),
+                    new AdminCalls(new SimulatedCalls("operator", time, all), null),
+                    Duration.ofSeconds(30));
         }
 
         /** Changes the state of a member, and also gives it a snapshot of the wrong state. */
@@ -77,6 +84,44 @@ final class RebuildSimulationTest {
             return;
         }
         assertThat(interrupted).isPositive();
+    }
+
+    /** Two members differ, so both are suspects. A third one then needs a snapshot, with faults. */
+    @Test
+    void noMemberGetsTheSnapshotOfASuspect(@TempDir Path folder) throws IOException {
+        Path first = folder.resolve("first");
+        PortableSnapshot.write(StateSnapshot.of("a".getBytes(UTF_8)), first);
+        for (long seed = 1; seed <= Long.getLong("sim.count", Seeds.count(20)); seed++) {
+            try (SimulatedTime time = new SimulatedTime(seed)) {
+                joinSuspects(time, first);
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e, e);
+            }
+        }
+    }
+
+    private static void joinSuspects(SimulatedTime time, Path first) {
+        List<SimulatedHost> all = SimulatedHost.startAll(time, 3);
+        GroupAdmin admin = Hosts.adminOf(time, all);
+        admin.create(GROUP, List.of(NodeId.of(1), NodeId.of(2)), first);
+        admin.members(GROUP);
+        SimulatedHost wrong = all.get(time.random.nextInt(2));
+        time.sleepUntil(wrong.node().orElseThrow().propose("b".getBytes(UTF_8))::isDone);
+        wrong.store.history += "wrong";
+        all.subList(0, 2).forEach(host -> time.sleepUntil(host.node().orElseThrow().takeSnapshot()::isDone));
+        if (time.random.nextBoolean()) {
+            admin.transferLeadership(GROUP, NodeId.of(1 + time.random.nextInt(2)));
+        }
+        assertThat(admin.compare(GROUP).suspects()).hasSize(2);
+        MembershipChange add = MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(3), MemberInfo.UNKNOWN));
+        assertThatThrownBy(() -> admin.changeMembership(GROUP, add)).hasMessageContaining("has not caught up");
+        time.startFaults(0);
+        time.sleepUpTo(30_000);
+        time.endFaults();
+        assertThat(all.get(2).store.history).as("the state of the new member").isEmpty();
+
+        admin.changeMembership(GROUP, MembershipChange.of(new MembershipStep.Remove(wrong.id)));
+        time.sleepUntil(() -> all.get(2).store.history.equals("ab"));
     }
 
     /** Returns whether the first attempt has left a learner. */

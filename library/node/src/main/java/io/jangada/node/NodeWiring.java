@@ -119,7 +119,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 survey == null ? none() : always(survey).receiving(MembershipChange.class),
                 always(checks)
                         .receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY)
-                        .receiving(Effects.ReadChunk.class, SnapshotMeta.class),
+                        .receiving(Notice.TableDigest.class, Effects.ReadChunk.class, SnapshotMeta.class),
                 versions.receiving(VERSION_QUERY, VERSION),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
                 when(time::needsSurvey, () -> new ClockSurvey(time, workers.clock(), firstId))

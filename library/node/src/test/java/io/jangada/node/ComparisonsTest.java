@@ -13,6 +13,7 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.internal.MarkFolder;
+import io.jangada.api.internal.SessionListener;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
@@ -33,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,7 @@ class ComparisonsTest {
         long count;
         int version = 1;
         int open;
+        OptionalLong table = OptionalLong.empty();
         Runnable whileRead = () -> {};
         Runnable whileTaken = () -> {};
 
@@ -76,6 +79,7 @@ class ComparisonsTest {
         @Override
         public Optional<StateSnapshot> stateForDigest() {
             whileTaken.run();
+            table.ifPresent(SessionListener.Current.get()::tableDigest);
             byte[] state = bytes(version + " " + count);
             open++;
             return Optional.of(new StateSnapshot() {
@@ -199,6 +203,20 @@ class ComparisonsTest {
                 .allMatch(each -> each.health() == Health.RUNNING && each.waitingFor() == null);
     }
 
+    /** A member without a digest of its table stands for release 0.7.0. */
+    @Test
+    void sessionTablesAreComparedOnceAllMembersSendTheirs() {
+        start(3, 0);
+        count(1).table = OptionalLong.of(5);
+        count(3).table = OptionalLong.of(5);
+        assertThat(compare(2).equal()).isEqualTo(ids(1, 2, 3));
+        assertThat(compare(3).equal()).isEqualTo(ids(1, 2, 3));
+
+        count(2).table = OptionalLong.of(6);
+        assertThat(compare(3).suspects()).isEqualTo(ids(2));
+        assertThat(status(2).health()).isEqualTo(Health.FAILED);
+    }
+
     @Test
     void theAnswersEndACallWithoutWaitingForATimer() {
         start(3, 0);
@@ -286,10 +304,27 @@ class ComparisonsTest {
     }
 
     @Test
-    void aSuspectCannotMakeAMajorityWithItsSnapshot() {
+    void aSuspectSendsNoSnapshotUntilAComparisonClearsIt() {
         start(3, 0);
         count(1).count = 100;
         leaveThirdBehindASnapshot();
+        group.pass(70_000);
+        assertThat(count(3).count).isEqualTo(1);
+
+        count(2).count = 130;
+        compare(1);
+        group.pass(10_000);
+        assertThat(count(3).count).isEqualTo(130);
+    }
+
+    @Test
+    void aWrongLeaderCannotMakeAMajorityWithItsSnapshot() {
+        start(3, 0);
+        count(1).count = 100;
+        leaveThirdBehindASnapshot();
+        group.paused.add(NodeId.of(2));
+        group.pass(4_000);
+        group.paused.clear();
         group.pass(70_000);
         assertThat(count(3).count).isEqualTo(130);
         assertThat(compare(2).decided()).isFalse();

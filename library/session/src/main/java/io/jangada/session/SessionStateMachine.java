@@ -328,10 +328,12 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
     }
 
     /**
-     * Returns that of the wrapped state machine. The stored results are not compared, because their texts may differ.
+     * Returns that of the wrapped state machine. If it has one, the node also compares the session table, except for the
+     * stored results, whose texts may differ.
      */
     @Override
     public Optional<StateSnapshot> stateForDigest() {
+        SessionListener.Current.get().tableDigest(table.digest());
         return inner.stateForDigest();
     }
 

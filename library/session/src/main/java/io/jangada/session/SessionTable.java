@@ -128,6 +128,29 @@ final class SessionTable {
         resultBytes += session.cost();
     }
 
+    /**
+     * Returns a checksum of all that decides whether a command is executed. It omits the stored results, whose texts may
+     * differ between members. Members of different releases compare it, so its value must not change.
+     */
+    long digest() {
+        long sum = mix(mix(logTimeMillis, limits.timeToLiveMillis()), limits.maxSessions());
+        sum = mix(mix(sum, limits.maxResultsPerSession()), limits.maxResultBytes());
+        for (Map.Entry<Long, SessionState> each : sessions.entrySet()) {
+            SessionState session = each.getValue();
+            long row = mix(mix(mix(0, each.getKey()), session.lastUsedMillis()), session.acknowledged());
+            for (int position = 0; position < session.count(); position++) {
+                row = mix(row, session.sequenceAt(position));
+            }
+            sum += row;
+        }
+        return sum;
+    }
+
+    private static long mix(long hash, long value) {
+        long product = (hash * 31 + value + 1) * 0x9e3779b97f4a7c15L;
+        return product ^ (product >>> 29);
+    }
+
     /** A session with its identity. */
     record Row(long sessionId, SessionState session) {}
 

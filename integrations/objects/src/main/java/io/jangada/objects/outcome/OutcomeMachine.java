@@ -204,7 +204,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
     @Override
     public Optional<StateSnapshot> stateForDigest() {
-        return Optional.of(version);
+        return sessions.stateForDigest();
     }
 
     @Override
@@ -221,6 +221,11 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
     /** The part inside the sessions. */
     private final class Requests implements StateMachine<byte[]> {
+        @Override
+        public Optional<StateSnapshot> stateForDigest() {
+            return Optional.of(version);
+        }
+
         @Override
         public boolean freesSpace(byte[] request) {
             return kindOf(request) == DROP;

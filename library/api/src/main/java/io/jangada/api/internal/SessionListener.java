@@ -18,6 +18,9 @@ public interface SessionListener {
     /** Reports a command without a session. */
     default void refused() {}
 
+    /** Reports the digest of the session table, during {@code stateForDigest}. */
+    default void tableDigest(long digest) {}
+
     /** Reports an exception of the codec for results. */
     default void codecFailed(Throwable why) {}
 

@@ -44,6 +44,7 @@ public sealed interface Notice {
             new Id(-10, Commits.class, Commits::read),
             new Id(-11, ReleaseQuery.class, in -> new ReleaseQuery(in.number())),
             new Id(-12, Release.class, in -> new Release(in.number(), in.number(), in.number())),
+            new Id(-13, TableDigest.class, in -> new TableDigest(in.number(), in.number())),
         };
 
         public static Id of(Class<?> type) {
@@ -188,6 +189,15 @@ public sealed interface Notice {
             Commit[] commits = new Commit[in.count(MAX_COUNT)];
             Arrays.setAll(commits, i -> new Commit(in.number(), in.number(), in.number()));
             return new Commits(Arrays.asList(commits));
+        }
+    }
+
+    /** The digest of a member's session table at a mark. It precedes the digest of the state. */
+    record TableDigest(long markId, long digest) implements Notice {
+
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.of(markId, digest);
         }
     }
 

@@ -45,6 +45,7 @@ class NoticesTest {
         check(new Notice.Support(7, true), -8, "", 7, 1);
         check(new Notice.ReleaseQuery(5), -11, "", 5);
         check(new Notice.Release(5, 8, 9), -12, "", 5, 8, 9);
+        check(new Notice.TableDigest(5, 8), -13, "", 5, 8);
     }
 
     @Test

@@ -23,6 +23,7 @@ final class AppliedMark {
     private final long index;
     private final long id;
     private final @Nullable StateSnapshot state;
+    private final @Nullable Long tableDigest;
 
     /** Publishes the digest and the cost. */
     private volatile Kind progress;
@@ -31,7 +32,8 @@ final class AppliedMark {
     private long costNanos;
     private volatile boolean superseded;
 
-    AppliedMark(long index, long id, @Nullable StateSnapshot state) {
+    AppliedMark(long index, long id, @Nullable StateSnapshot state, @Nullable Long tableDigest) {
+        this.tableDigest = tableDigest;
         this.index = index;
         this.id = id;
         this.state = state;
@@ -52,6 +54,12 @@ final class AppliedMark {
 
     long digest() {
         return digest;
+    }
+
+    /** Returns the digest of the session table, or null without sessions. */
+    @Nullable
+    Long tableDigest() {
+        return tableDigest;
     }
 
     long costNanos() {

@@ -13,6 +13,7 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.notice.Notice;
 import io.jangada.node.duty.Turn;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +97,18 @@ final class ComparisonRounds {
             hasNews = true;
             exchange.receive(notice, turn);
         }
+    }
+
+    void receive(NodeId from, Notice.TableDigest table, Turn turn) {
+        if (turn.members().isMember(from)) {
+            hasNews = true;
+            exchange.receive(from, table);
+        }
+    }
+
+    /** Returns whether the state of this node may be wrong, also if no majority has decided that. */
+    boolean isSuspect(Turn turn) {
+        return verdict.isOutvoted() || (published != null && published.suspects().contains(turn.self()));
     }
 
     /** A new mark cancels the digests of the previous one, so it waits for them. */

@@ -4,6 +4,7 @@ import io.jangada.api.StateComparison;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.message.StateNotice.Kind;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.notice.Notice;
 import io.jangada.node.duty.Turn;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +26,10 @@ final class DigestExchange {
     /** The digests at the current mark. They stay if a member answers for another mark. */
     private final Map<NodeId, Long> digests = new HashMap<>();
 
+    /** As the previous two, for the session tables. */
+    private final Map<NodeId, Notice.TableDigest> tableAnswers = new HashMap<>(0);
+
+    private final Map<NodeId, Long> tables = new HashMap<>(0);
     private final Set<NodeId> copies = new HashSet<>();
     private final LocalDigests local;
     private final OwnVerdict verdict;
@@ -56,6 +61,10 @@ final class DigestExchange {
         }
     }
 
+    void receive(NodeId from, Notice.TableDigest table) {
+        tableAnswers.put(from, table);
+    }
+
     private @Nullable Answer answerOf(NodeId member, long id) {
         Answer answer = answers.get(member);
         return answer != null && answer.notice.id() == id ? answer : null;
@@ -63,6 +72,10 @@ final class DigestExchange {
 
     private void answer(NodeId to, AppliedMark own, Turn turn) {
         Kind kind = announced == Kind.DIGEST && verdict.isCopy() ? Kind.DIGEST_OF_COPY : announced;
+        Long table = own.tableDigest();
+        if (table != null && announced == Kind.DIGEST) {
+            turn.send(to, new Notice.TableDigest(own.id(), table));
+        }
         StatePeers.send(turn, to, kind, own.id(), local.format(), announced == Kind.DIGEST ? own.digest() : 0);
     }
 
@@ -70,6 +83,8 @@ final class DigestExchange {
     void forget(NodeId member) {
         answers.remove(member);
         digests.remove(member);
+        tableAnswers.remove(member);
+        tables.remove(member);
     }
 
     /** Returns whether the applier has reached a mark that {@link #advance} has not seen. */
@@ -83,6 +98,7 @@ final class DigestExchange {
         if (hasNewMark()) {
             mark = local.latest();
             digests.clear();
+            tables.clear();
             copies.clear();
             announced = Kind.COMPUTING;
             open = true;
@@ -126,13 +142,30 @@ final class DigestExchange {
                     && answer.notice.format() == local.format()) {
                 add(peer, answer.notice.value(), kind == Kind.DIGEST_OF_COPY);
             }
+            Notice.TableDigest table = tableAnswers.get(peer);
+            if (table != null && table.markId() == own.id()) {
+                tables.put(peer, table.digest());
+            }
+        }
+        Long ownTable = own.tableDigest();
+        if (ownTable != null) {
+            tables.put(turn.self(), ownTable);
         }
         if (announced == Kind.DIGEST) {
             add(turn.self(), own.digest(), verdict.isCopy());
         }
         return announced == Kind.COMPUTING
                 ? null
-                : Divergence.judge(own.index(), turn.self(), turn.members(), digests, copies);
+                : Divergence.judge(own.index(), turn.self(), turn.members(), comparable(), copies);
+    }
+
+    /** Returns the digests, which include the session tables if each member has sent one. Release 0.7.0 sends none. */
+    private Map<NodeId, Long> comparable() {
+        Map<NodeId, Long> all = new HashMap<>(digests);
+        if (tables.keySet().containsAll(digests.keySet())) {
+            all.replaceAll((member, digest) -> digest + tables.getOrDefault(member, 0L));
+        }
+        return all;
     }
 
     private void add(NodeId member, long digest, boolean isCopy) {
@@ -149,8 +182,9 @@ final class DigestExchange {
 
     /** Returns whether a majority, with its copies, has another digest than this node. */
     boolean isOutnumbered(Turn turn) {
-        Long agreed = Divergence.agreed(turn.members(), digests);
-        return agreed != null && !agreed.equals(digests.getOrDefault(turn.self(), agreed));
+        Map<NodeId, Long> all = comparable();
+        Long agreed = Divergence.agreed(turn.members(), all);
+        return agreed != null && !agreed.equals(all.getOrDefault(turn.self(), agreed));
     }
 
     /** Returns the members that could have answered for the current mark, but have not. */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.SessionListener;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -28,6 +29,17 @@ public final class LocalDigests {
 
         @Override
         public void close() {}
+    }
+
+    /** Receives the digest of the session table, through any wrapper. */
+    private static final class Table implements SessionListener {
+        @Nullable
+        Long digest;
+
+        @Override
+        public void tableDigest(long value) {
+            digest = value;
+        }
     }
 
     private final int version;
@@ -128,24 +140,26 @@ public final class LocalDigests {
     /** Finds out, once, whether the state machine supplies digests. Call it between two batches. */
     public void probe(UserCalls calls) {
         if (!probed) {
-            Optional<StateSnapshot> state = stateOf(calls);
+            Optional<StateSnapshot> state = stateOf(calls, SessionListener.NONE);
             supported = state.isPresent();
             probed = true;
             if (supported) {
-                discard(new AppliedMark(0, 0, state.get()));
+                discard(new AppliedMark(0, 0, state.get(), null));
                 wakeLoop.run();
             }
         }
     }
 
-    private Optional<StateSnapshot> stateOf(UserCalls calls) {
+    private Optional<StateSnapshot> stateOf(UserCalls calls, SessionListener table) {
         calls.begin("StateMachine.stateForDigest");
+        SessionListener.Current.set(table);
         try {
             return requireNonNull(machine.stateForDigest(), "The result is null. Return an Optional");
         } catch (Throwable e) {
             // All members make this call at the same index, so a failure of the node would stop the group.
             return Optional.of(new Unreadable(e));
         } finally {
+            SessionListener.Current.clear();
             calls.end();
         }
     }
@@ -159,8 +173,9 @@ public final class LocalDigests {
         if (previous != null) {
             previous.supersede();
         }
-        AppliedMark next = new AppliedMark(
-                entry.index(), entry.markId().orElseThrow(), stateOf(calls).orElse(null));
+        Table table = new Table();
+        StateSnapshot state = stateOf(calls, table).orElse(null);
+        AppliedMark next = new AppliedMark(entry.index(), entry.markId().orElseThrow(), state, table.digest);
         changed = false;
         latest = next;
         discard(waiting.getAndSet(null));

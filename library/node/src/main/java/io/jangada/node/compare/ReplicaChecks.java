@@ -11,6 +11,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.notice.Notice;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
@@ -135,6 +136,11 @@ public final class ReplicaChecks implements Duty {
     @Override
     public void receive(Message message, Turn turn) {
         comparisons.receive((StateNotice) message, turn);
+    }
+
+    @Override
+    public void receive(NodeId from, Notice notice, Turn turn) {
+        comparisons.receive(from, (Notice.TableDigest) notice, turn);
     }
 
     /** Reads a piece of a snapshot when the gate permits it, or records that the state may become a copy. */

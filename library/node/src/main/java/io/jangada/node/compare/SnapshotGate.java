@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Holds the pieces of a snapshot until this leader has compared its state, so that a leader that is outvoted sends
- * none. Only for the thread of the loop.
+ * Holds the pieces of a snapshot until this leader has compared its state, so that a suspect sends none.
+ * Only for the thread of the loop.
  */
 final class SnapshotGate {
     private final Map<NodeId, Effects.ReadChunk> held = new TreeMap<>();
@@ -41,7 +41,7 @@ final class SnapshotGate {
                 .removeIf(chunk -> !status.leads()
                         || chunk.term() != status.term()
                         || !turn.members().isMember(chunk.peer()));
-        if (held.isEmpty() || comparisons.verdict().isOutvoted()) {
+        if (held.isEmpty() || comparisons.isSuspect(turn)) {
             return;
         }
         boolean open = turn.nowNanos() < openUntilNanos || !canCompare(turn);

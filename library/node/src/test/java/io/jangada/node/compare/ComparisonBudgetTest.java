@@ -25,7 +25,7 @@ class ComparisonBudgetTest {
     @Test
     void aDigestDelaysOtherGroupsUntilItEndsOrIsOverdue() {
         ComparisonBudget budget = new ComparisonBudget();
-        AppliedMark mark = new AppliedMark(1, 1, StateSnapshot.of(new byte[1]));
+        AppliedMark mark = new AppliedMark(1, 1, StateSnapshot.of(new byte[1]), null);
         budget.started(mark, 10);
         assertThat(budget.isBusy(null, 9)).isTrue();
         assertThat(budget.isBusy(mark, 9)).isFalse();

@@ -6,8 +6,12 @@ import io.jangada.api.Observation;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.SessionListener;
 import io.jangada.core.model.NodeId;
 import io.jangada.seeds.Seeds;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionStateMachine;
 import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.io.ByteArrayOutputStream;
@@ -17,21 +21,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates groups in which the state machine of one member uses random numbers. */
 class PlantedDivergenceTest {
     private interface IndexMachine extends StateMachine<Long> {}
 
-    @Test
-    void theComparisonNamesTheMemberThatIsNotDeterministic() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theComparisonNamesTheMemberThatIsNotDeterministic(boolean inSessions) {
         int decided = 0;
         for (long seed = 1; seed <= Long.getLong("sim.count", Seeds.count(40)); seed++) {
             SimWorld world = SimWorld.of(seed, FaultPlan.of(seed), false);
             List<NodeId> members = world.roster().initial().voters();
             NodeId planted = members.get((int) (seed % members.size()));
             if (SimStateMachine.isCompared(world.chance()) && members.size() > 1) {
-                for (StateComparison alarm : alarms(seed, planted)) {
+                for (StateComparison alarm : alarms(seed, planted, inSessions)) {
                     assertThat(alarm.suspects()).as("seed %d", seed).contains(planted);
                     assertThat(alarm.suspects().size() == 1)
                             .as("seed %d: %s", seed, alarm)
@@ -47,11 +53,14 @@ class PlantedDivergenceTest {
         assertThat(decided).isGreaterThan(2);
     }
 
-    private static List<StateComparison> alarms(long seed, NodeId planted) {
+    private static List<StateComparison> alarms(long seed, NodeId planted, boolean inSessions) {
         List<StateComparison> alarms = new ArrayList<>();
         SimReport report = Simulation.run(seed, machine -> {
-            SimProcess process = LocalNodeProcess.start(
-                    machine.config().self().equals(planted) ? machine.withStateMachine(withDice(machine)) : machine);
+            NodeId self = machine.config().self();
+            // In some seeds, a right member sends no digest of its table, as release 0.7.0 does.
+            boolean hasTable = inSessions && (self.equals(planted) || seed % 5 != 0 || self.value() != 1);
+            SimProcess process =
+                    LocalNodeProcess.start(machine.withStateMachine(withDice(machine, self.equals(planted), hasTable)));
             Observation unused = process.node().observe(StateComparison.class, alarms::add);
             return process;
         });
@@ -59,19 +68,35 @@ class PlantedDivergenceTest {
         return alarms;
     }
 
-    /** Returns a state machine that adds a byte to its state for some commands, at random. */
-    private static StateMachine<Long> withDice(Machine machine) {
+    /** The node must not see this command, because its own state machine may have no sessions. */
+    private static void openSession(SessionStateMachine<String> sessions) {
+        SessionListener node = SessionListener.Current.get();
+        SessionListener.Current.clear();
+        sessions.apply(sessions.sessionCount() + 1, 1, SessionCommand.open(0));
+        SessionListener.Current.set(node);
+    }
+
+    /** Returns a state machine that, if it is wrong, adds a session or a byte to its state for some commands. */
+    private static StateMachine<Long> withDice(Machine machine, boolean isWrong, boolean hasTable) {
+        var sessions = new SessionStateMachine<String>((index, term, command) -> "", ResultCodec.TEXT);
         Random dice = new Random(machine.seed());
         ByteArrayOutputStream extra = new ByteArrayOutputStream();
         return (IndexMachine) Proxy.newProxyInstance(
                 IndexMachine.class.getClassLoader(), new Class<?>[] {IndexMachine.class}, (self, method, arguments) -> {
                     if (method.getName().equals("stateForDigest")) {
+                        if (hasTable) {
+                            assertThat(sessions.stateForDigest()).isEmpty();
+                        }
                         ByteArrayOutputStream state = new ByteArrayOutputStream();
                         machine.stateMachine().stateForDigest().orElseThrow().writeTo(state);
                         extra.writeTo(state);
                         return Optional.of(StateSnapshot.of(state.toByteArray()));
-                    } else if (method.getName().equals("apply") && dice.nextInt(20) == 0) {
-                        extra.write(1);
+                    } else if (method.getName().equals("apply") && isWrong && dice.nextInt(20) == 0) {
+                        if (hasTable) {
+                            openSession(sessions);
+                        } else {
+                            extra.write(1);
+                        }
                     }
                     try {
                         return method.invoke(machine.stateMachine(), arguments);
