@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * Folders of releases up to 0.7.0 lack it. A null backup stands for a start without an initial state.
  */
 record FolderOrigin(Disk folder, GroupId group) {
-    private static final String PREFIX = "ORIGIN-";
-
     boolean isRecorded() throws IOException {
         return !names().isEmpty();
     }
@@ -37,10 +35,12 @@ record FolderOrigin(Disk folder, GroupId group) {
     }
 
     private String nameOf(@Nullable SnapshotMeta backup) {
-        return PREFIX + Long.toHexString(backup == null ? 0 : FirstIdentity.of(backup, group, List.of()));
+        return FirstIdentity.originFile(backup == null ? 0 : FirstIdentity.origin(backup, group));
     }
 
     private List<String> names() throws IOException {
-        return folder.list().stream().filter(name -> name.startsWith(PREFIX)).toList();
+        return folder.list().stream()
+                .filter(name -> name.startsWith(FirstIdentity.ORIGIN_PREFIX))
+                .toList();
     }
 }

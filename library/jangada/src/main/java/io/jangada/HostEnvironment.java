@@ -5,6 +5,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.BlockingCalls;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SharedTransport;
@@ -56,6 +57,11 @@ public interface HostEnvironment extends AutoCloseable {
 
     /** Runs the workers of a node until it is closed. */
     void start(LocalNode<?> node);
+
+    /** Returns the waits and threads of backups and rollbacks. */
+    default BlockingCalls blockingCalls() {
+        return BlockingCalls.SYSTEM;
+    }
 
     /** Returns whether the calling thread runs workers or callbacks, and so must not wait for them. */
     boolean ownsCurrentThread();

@@ -5,6 +5,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.internal.ReplicaIncarnation;
+import io.jangada.node.BlockingCalls;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.transport.AddressReader;
@@ -25,6 +26,11 @@ record HostSite(HostParts host, GroupId group) implements Site {
     @Override
     public Clock clock() {
         return host.environment().clock();
+    }
+
+    @Override
+    public BlockingCalls blockingCalls() {
+        return host.environment().blockingCalls();
     }
 
     @Override

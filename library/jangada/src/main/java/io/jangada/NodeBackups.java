@@ -9,6 +9,7 @@ import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.node.BlockingCalls;
 import io.jangada.node.LocalNode;
 import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** Takes the backups of one node. {@link io.jangada.api.RaftNode#backup} has the contract. */
-record NodeBackups(LocalNode<?> node, SnapshotStore snapshots) {
+record NodeBackups(LocalNode<?> node, SnapshotStore snapshots, BlockingCalls calls) {
     /** Each member reads its whole state for a comparison. */
     private static final Duration COMPARISON_LIMIT = Duration.ofHours(1);
 
@@ -63,7 +64,8 @@ record NodeBackups(LocalNode<?> node, SnapshotStore snapshots) {
         }
     }
 
-    static <T> T await(CompletableFuture<T> result) {
+    <T> T await(CompletableFuture<T> result) {
+        calls.beforeWaiting(result);
         try {
             return result.join();
         } catch (CompletionException e) {

@@ -75,7 +75,8 @@ final class NodeStart {
             members.warnOfIgnoredSettings(node.status().raft().membership());
             MemberAddresses reached =
                     new MemberAddresses(site.addressReader(), Set.copyOf(settings.addresses.keySet()));
-            RunningNode<R> running = new RunningNode<>(node, reached, opened.snapshots(), services, files);
+            NodeBackups backups = new NodeBackups(node, opened.snapshots(), site.blockingCalls());
+            RunningNode<R> running = new RunningNode<>(node, reached, backups, services, files);
             if (settings.stopsWhenRemoved) {
                 running.closeWhenRemoved();
             }

@@ -2,9 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
-import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.internal.FirstIdentity;
 import io.jangada.api.internal.FolderTree;
 import io.jangada.api.spi.Backup;
@@ -31,6 +29,9 @@ final class Rollback implements Backup {
     private long index;
     private volatile @Nullable Path saved;
 
+    /** True if the call has failed without an effect. Its reader can still be saving the state. */
+    private volatile boolean failed;
+
     Rollback(NodeBackups backups, InputStream exported) {
         this.backups = backups;
         this.exported = exported;
@@ -39,20 +40,25 @@ final class Rollback implements Backup {
     /** Returns the file with the previous state. */
     Path run(Duration timeout) throws IOException {
         try {
-            Restore.run(backups.node(), this, timeout);
+            Restore.run(backups.node(), this, timeout, backups.calls());
         } catch (OutcomeUnknownException e) {
             logSavedFile();
             throw e;
-        } catch (IOException | SnapshotFailedException | NotLeaderException e) {
-            // The state is unchanged, so repeated attempts must not fill the disk with its copies.
-            Path unneeded = saved;
-            if (unneeded != null) {
-                FolderTree.deleteIfPossible(unneeded);
-            }
+        } catch (IOException | RuntimeException e) {
+            failed = true;
+            deleteIfFailed();
             throw e;
         }
         logSavedFile();
         return requireNonNull(saved);
+    }
+
+    /** The state is unchanged, so repeated attempts must not fill the disk with its copies. */
+    private void deleteIfFailed() {
+        Path unneeded = saved;
+        if (failed && unneeded != null) {
+            FolderTree.deleteIfPossible(unneeded);
+        }
     }
 
     private void logSavedFile() {
@@ -63,7 +69,7 @@ final class Rollback implements Backup {
     public @Nullable Piece next(int maxBytes) throws IOException {
         if (content == null) {
             PortableSnapshot backup = PortableSnapshot.open(exported);
-            if (!isOwn(backup)) {
+            if (!isOwn(backup) && !isOrigin(backup)) {
                 throw new IOException("Cannot roll back: the backup is from another group, or from an earlier one with"
                         + " this id. Check the file, or start a new group from it. The state is unchanged");
             }
@@ -93,6 +99,11 @@ final class Rollback implements Backup {
                                 == current.infoOf(member).incarnation());
     }
 
+    /** The identity of a group does not show its first state if it has a list of members, or other members by now. */
+    private boolean isOrigin(PortableSnapshot backup) {
+        return backups.await(backups.node().beganWith(FirstIdentity.origin(backup.meta(), backups.group())));
+    }
+
     @Override
     public long index() {
         return index;
@@ -100,10 +111,11 @@ final class Rollback implements Backup {
 
     @Override
     public void saveReplaced(SnapshotMeta replaced) throws IOException {
-        Path folder = backups.snapshots().workFolder().orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
+        Path folder = backups.snapshots().workFolder().orElseGet(backups.calls()::temporaryFolder);
         Path file = folder.resolve("replaced-" + replaced.index() + "-" + UUID.randomUUID() + ".backup")
                 .toAbsolutePath();
         backups.save(() -> backups.export(replaced), file);
         saved = file;
+        deleteIfFailed();
     }
 }

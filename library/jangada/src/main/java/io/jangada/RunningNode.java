@@ -8,7 +8,6 @@ import io.jangada.api.NodeEvent;
 import io.jangada.api.Observation;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.CommandIntake;
-import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.SnapshotMeta;
@@ -28,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R> {
     private final LocalNode<R> node;
     private final MemberAddresses addresses;
-    private final SnapshotStore snapshots;
+    private final NodeBackups backups;
     /** The transport and the threads. */
     private final Resources services;
 
@@ -39,13 +38,13 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     RunningNode(
             LocalNode<R> node,
             MemberAddresses addresses,
-            SnapshotStore snapshots,
+            NodeBackups backups,
             Resources services,
             Resources files) {
         super(node);
         this.node = node;
         this.addresses = addresses;
-        this.snapshots = snapshots;
+        this.backups = backups;
         this.services = services;
         this.files = files;
     }
@@ -80,42 +79,38 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
 
     @Override
     public Optional<SnapshotMeta> newestSnapshot() {
-        return snapshots.newest();
+        return backups.snapshots().newest();
     }
 
     @Override
     public SnapshotMeta backup(Path file) throws IOException {
-        return backups().write(file);
+        return backups.write(file);
     }
 
     @Override
     public CompletableFuture<InputStream> openBackup() {
-        return backups().open();
+        return backups.open();
     }
 
     @Override
     public SnapshotMeta rescueState(Path file) throws IOException {
-        return backups().rescue(file);
+        return backups.rescue(file);
     }
 
     @Override
     public InputStream exportSnapshot(SnapshotMeta snapshot) {
         requireNonNull(snapshot, "snapshot");
-        return NodeBackups.await(openBackup());
+        return backups.await(openBackup());
     }
 
     @Override
     public Path rollBack(InputStream backup, Duration timeout) throws IOException {
-        return new Rollback(backups(), requireNonNull(backup, "backup")).run(timeout);
+        return new Rollback(backups, requireNonNull(backup, "backup")).run(timeout);
     }
 
     @Override
     public void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
         rollBack(requireNonNull(exported, "exported"), timeout);
-    }
-
-    private NodeBackups backups() {
-        return new NodeBackups(node, snapshots);
     }
 
     /** Starts the leadership transfer of {@link #close}, so that the transfers of many nodes overlap. */

@@ -4,6 +4,7 @@ import io.jangada.api.internal.Addresses;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
+import io.jangada.node.BlockingCalls;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.transport.AddressReader;
@@ -54,6 +55,10 @@ interface Site {
     /** Runs a task that can block for a long time. */
     default void runInBackground(Runnable task) {
         new Thread(task, "jangada-" + owner().node() + "-initial-state").start();
+    }
+
+    default BlockingCalls blockingCalls() {
+        return BlockingCalls.SYSTEM;
     }
 
     Clock clock();

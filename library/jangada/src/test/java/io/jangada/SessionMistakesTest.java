@@ -153,8 +153,8 @@ class SessionMistakesTest {
         RaftNode<?> second = groupHasSessions
                 ? nodes.start(nodes.node(2, new Text()).join())
                 : nodes.start(nodes.node(2, hidden()).join());
-        first.changeMembership(
-                MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(2), nodes.info(2))), Duration.ofMinutes(1));
+        MembershipStep add = new MembershipStep.AddLearner(NodeId.of(2), nodes.info(2));
+        first.changeMembership(MembershipChange.of(add), Duration.ofMinutes(1)).join();
 
         untilFailed(second);
         assertThat(second.status().failure())

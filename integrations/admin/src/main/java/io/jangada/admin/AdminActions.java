@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,7 @@ record AdminActions(
             case CHECK_RESTORE, CHECK_ROLLBACK -> checkRestore(node(group), 0);
             case RESTORE -> restore(request, connection);
             case DOWNLOAD -> environment.await(node(group).openBackup());
+            case RESCUE -> rescue(node(group));
             case CHECK_CREATE -> checkCreate(group, request.number());
             case CREATE -> create(request, connection);
             case JOIN -> join(group);
@@ -260,6 +262,18 @@ record AdminActions(
         return environment.await(node.takeSnapshot());
     }
 
+    /** Returns the content of a file that is deleted when the stream is closed. */
+    private static InputStream rescue(RaftNode<?> node) throws IOException {
+        Path file = Path.of(System.getProperty("java.io.tmpdir"), "jangada-rescue-" + UUID.randomUUID());
+        SnapshotMeta unused = node.rescueState(file);
+        try {
+            return Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE);
+        } catch (IOException e) {
+            Files.delete(file);
+            throw e;
+        }
+    }
+
     private String checkCreate(GroupId group, long backupBytes) throws IOException {
         RaftHost own = ownHost();
         Jangada<?> unused = own.group(group);
@@ -315,7 +329,7 @@ record AdminActions(
             receive(request, connection, Channels.newOutputStream(file));
             RaftNode<?> node = node(request.group());
             checkRestore(node, request.guardOrNone().ifIdentity());
-            Path saved = environment.restore(node, new BufferedInputStream(Channels.newInputStream(file.position(0))));
+            Path saved = node.rollBack(new BufferedInputStream(Channels.newInputStream(file.position(0))), LONG_CALL);
             if (node.status().divergence() != null) {
                 // Only a comparison clears the suspects.
                 environment.await(node.compareStates(LONG_CALL).handle((result, failure) -> DONE));

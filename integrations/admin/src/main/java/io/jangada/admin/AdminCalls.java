@@ -80,7 +80,7 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsSetup tls) {
 
     private static Duration patience(Request request) {
         return switch (request.action()) {
-            case SNAPSHOT, DOWNLOAD, RESTORE, CREATE, DELETE, DRAIN, COMPARE -> AdminActions.LONG_CALL;
+            case SNAPSHOT, DOWNLOAD, RESCUE, RESTORE, CREATE, DELETE, DRAIN, COMPARE -> AdminActions.LONG_CALL;
             default -> AdminWire.PATIENCE;
         };
     }

@@ -1,10 +1,6 @@
 package io.jangada.admin;
 
-import io.jangada.api.RaftNode;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -32,10 +28,6 @@ interface AdminEnvironment {
 
     default <T> T await(CompletableFuture<T> result) {
         return result.join();
-    }
-
-    default Path restore(RaftNode<?> leader, InputStream backup) throws IOException {
-        return leader.rollBack(backup, AdminActions.LONG_CALL);
     }
 
     /**

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The protocol. Each call has its own connection: the server sends {@link #GREETING}, and the client a {@link Request}.
  * The server answers with a {@link Reply}. Each is one line, the last two in JSON. A backup follows the request that
- * creates or restores a group, and the reply to a download. Both sides ignore unknown fields.
+ * creates or restores a group, and the reply to a download or a rescue. Both sides ignore unknown fields.
  */
 final class AdminWire {
     static final String GREETING = "jangada-admin 1";
@@ -55,6 +55,7 @@ final class AdminWire {
         RESUME,
         SNAPSHOT,
         DOWNLOAD,
+        RESCUE,
         // The check comes first, so that no upload hides a rejection.
         CHECK_RESTORE,
         // Release 0.7.0 saves nothing before a rollback, and rejects this name of the same check.

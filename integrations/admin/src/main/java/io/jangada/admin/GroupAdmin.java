@@ -29,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -200,16 +201,29 @@ public final class GroupAdmin {
 
     /** Writes a backup with every acknowledged command to a new file, which is verified and durable. */
     public void download(GroupId group, Path file) {
+        download(Request.of(Action.DOWNLOAD, group), file, survey -> survey.holders().get(0));
+    }
+
+    /**
+     * Writes the state of one member to a new file, as {@link io.jangada.api.RaftNode#rescueState} does. This needs no
+     * quorum, so the file can lack acknowledged commands.
+     */
+    public void rescue(GroupId group, NodeId member, Path file) {
+        requireNonNull(member, "member");
+        download(Request.of(Action.RESCUE, group), file, survey -> survey.host(member));
+    }
+
+    private void download(Request request, Path file, Function<GroupSurvey, HostReport> source) {
+        GroupId group = request.group();
         if (Files.exists(file)) {
             throw new AdminException(
                     "Cannot download the backup to " + file + ": it exists. Choose another name, or delete it", false);
         }
-        Request request = Request.of(Action.DOWNLOAD, group);
         try {
             environment.repeat(
                     BRIEFLY,
                     () -> calls.call(
-                            survey(group).holders().get(0).endpoint(),
+                            source.apply(survey(group)).endpoint(),
                             request,
                             null,
                             backup -> BackupFiles.store(backup, file)));

@@ -9,7 +9,9 @@ import io.jangada.storage.PortableSnapshot;
 import io.jangada.testkit.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,10 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs seeds of the {@link OperatorSimulation}. */
 final class HostOperatorsTest {
     private final Path backups;
+    private final Set<SimulatedBackups.Deed> deeds = EnumSet.noneOf(SimulatedBackups.Deed.class);
 
     HostOperatorsTest(@TempDir Path backups) throws IOException {
         this.backups = backups;
-        String earlier = OperatorSimulation.ROLLBACK;
+        String earlier = OperatorSimulation.UNRELATED;
         PortableSnapshot.write(StateSnapshot.of(earlier.getBytes(UTF_8)), backups.resolve(earlier));
         for (String state : OperatorSimulation.BACKUPS) {
             PortableSnapshot.write(StateSnapshot.of(state.getBytes(UTF_8)), backups.resolve(state));
@@ -38,6 +41,9 @@ final class HostOperatorsTest {
     @Test
     void oneIdHasOneHistory() {
         assertThat(run(1, Seeds.count(150))).as("lost and repeated messages").isTrue();
+        if (!Seeds.isSample()) {
+            assertThat(deeds).containsExactly(SimulatedBackups.Deed.values());
+        }
     }
 
     @Test
@@ -52,7 +58,9 @@ final class HostOperatorsTest {
     private boolean run(long first, int count) {
         boolean lostAndRepeated = false;
         for (long seed = first; seed < first + count; seed++) {
-            VirtualNetwork network = OperatorSimulation.run(seed, backups).network;
+            SimulatedTime time = OperatorSimulation.run(seed, backups);
+            deeds.addAll(time.deeds);
+            VirtualNetwork network = time.network;
             lostAndRepeated |= network.lost() > 0 && network.repeated() > 0;
         }
         return lostAndRepeated;

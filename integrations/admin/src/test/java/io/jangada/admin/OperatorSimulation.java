@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.RaftHost;
+import io.jangada.admin.SimulatedBackups.Deed;
 import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -24,22 +25,25 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One seed: operators create, move and remove one group id at the same time, while a client writes to every leader.
  * Then the faults end, and the commands are repeated. If the group is complete then, it may lose a replica, and is
- * rolled back with faults.
+ * backed up and rolled back with faults.
  */
 final class OperatorSimulation {
     /** The names and the contents of the backups. */
     static final List<String> BACKUPS = List.of("a", "b", HistoryMachine.FOREIGN);
 
-    static final String ROLLBACK = "r";
+    /** A backup from which no group starts. */
+    static final String UNRELATED = "r";
 
     private final SimulatedTime time;
     private final Random random;
     private final Path backups;
     private final List<SimulatedHost> hosts;
+    private final SimulatedBackups files;
     private final List<Creation> creations = new ArrayList<>();
     private final Set<Creation> created = new LinkedHashSet<>();
     private final List<ReplicaMove> moves = new ArrayList<>();
@@ -49,6 +53,11 @@ final class OperatorSimulation {
     /** The history before the rollback has taken effect. */
     private String replaced = "";
 
+    /** The state that may replace {@link #beforeRollback}; null before the rollback, and after its effect. */
+    private @Nullable String target;
+
+    private String beforeRollback = "none";
+    private String failure = "";
     private boolean rolledBack;
     private boolean removes;
     private int commands;
@@ -61,13 +70,17 @@ final class OperatorSimulation {
         this.random = time.random;
         this.backups = backups;
         this.hosts = SimulatedHost.startAll(time, random.nextInt(3, 6));
+        this.files = new SimulatedBackups(time, backups.resolve("run"), () -> history);
+        hosts.forEach(host -> host.savedStates = backups.resolve("run"));
     }
 
     /** Returns the trace and the network of a seed that passes. */
     static SimulatedTime run(long seed, Path backups) {
         SimulatedTime time = new SimulatedTime(seed);
-        try (time) {
-            OperatorSimulation simulation = new OperatorSimulation(time, backups);
+        OperatorSimulation simulation = new OperatorSimulation(time, backups);
+        SimulatedBackups files = simulation.files;
+        try (files;
+                time) {
             simulation.runWithFaults();
             simulation.repeatCommands();
             simulation.checkAndRollBack();
@@ -163,6 +176,7 @@ final class OperatorSimulation {
             return true;
         } catch (AdminException e) {
             time.note(operator + " fails: " + e.getMessage());
+            failure = String.valueOf(e.getMessage());
             return false;
         }
     }
@@ -188,9 +202,12 @@ final class OperatorSimulation {
     /** Another history may begin only after an operator has removed each copy of the previous one. */
     private void acknowledge(String result) {
         time.note("acknowledged " + result);
-        if (result.startsWith(ROLLBACK) && !history.startsWith(ROLLBACK)) {
+        if (target != null && result.startsWith(target) && !isRelated(result, beforeRollback)) {
             replaced = history;
-            history = ROLLBACK;
+            history = target;
+            target = null;
+        } else if (!replaced.isEmpty() && result.startsWith(replaced)) {
+            replaced = result;
         }
         if (history.startsWith(result) || replaced.startsWith(result)) {
             return;
@@ -201,6 +218,10 @@ final class OperatorSimulation {
             throw new AssertionError("two histories: " + history + " and " + result);
         }
         history = result;
+    }
+
+    private static boolean isRelated(String first, String second) {
+        return first.startsWith(second) || second.startsWith(first);
     }
 
     private void repeatCommands() {
@@ -257,19 +278,76 @@ final class OperatorSimulation {
                                 GROUP, MembershipChange.of(new MembershipStep.AddVoter(id, MemberInfo.UNKNOWN)));
             }
         }
-        time.startFaults(pick(List.of(0.0, 0.03, 0.15)));
-        operate(500, () -> rolledBack = command("rollback", admin -> admin.rollBack(GROUP, backups.resolve(ROLLBACK))));
+        backUp();
+        rollBack();
+    }
+
+    private void backUp() {
+        time.startFaults(pick(List.of(0.0, 0.03)));
+        for (int left = random.nextInt(2, 5); left > 0; left--) {
+            operate(3_000, () -> files.take(pick(hosts), admin("the backup")));
+        }
         if (random.nextBoolean()) {
+            operate(1_500, () -> time.scheduler.after(0, pick(hosts)::crash));
+        }
+        endFaults();
+        // Each backup is then shorter than the history, so that a rollback shows.
+        requireService();
+    }
+
+    /** Rolls back to a backup of the group, to its initial state, or to a file that it must reject. */
+    private void rollBack() {
+        Path given = backups.resolve(pick(List.of("a", "b", UNRELATED)));
+        Path origin = backups.resolve(history.startsWith("a") ? "a" : "b");
+        Path file = files.taken.isEmpty() || random.nextInt(3) == 0 ? pick(List.of(given, origin)) : pick(files.taken);
+        String state = SimulatedBackups.historyIn(file);
+        boolean isOwn = history.startsWith(state);
+        Membership members = admin("the check").members(GROUP).membership();
+        boolean isKnown = files.taken.contains(file)
+                || (isOwn && hosts.stream().anyMatch(host -> members.isMember(host.id) && host.hasOrigin()));
+        boolean leaderHasOrigin = hosts.stream()
+                .anyMatch(host -> host.hasOrigin()
+                        && host.node().filter(node -> node.status().raft().leads()).isPresent());
+        target = isOwn ? state : null;
+        beforeRollback = history;
+        failure = "";
+        boolean faults = random.nextInt(3) > 0;
+        if (faults) {
+            time.startFaults(pick(List.of(0.0, 0.03, 0.15)));
+        }
+        operate(500, () -> rolledBack = command("rollback", admin -> admin.rollBack(GROUP, file)));
+        if (faults && random.nextBoolean()) {
             operate(500, () -> time.scheduler.after(0, pick(hosts)::crash));
         }
         endFaults();
+        String outcome = failure;
         // The first command can be from before a rollback whose outcome is unknown.
         String before = history;
         await("the group accepts a command", () -> !history.equals(before));
         requireService();
-        assertThat(!rolledBack || history.startsWith(ROLLBACK))
-                .as("a confirmed rollback has an effect")
-                .isTrue();
+        assertThat(rolledBack || faults || !isKnown).as("a rollback without faults succeeds").isTrue();
+        checkRollback(outcome);
+        if (rolledBack) {
+            boolean askedOthers = !files.taken.contains(file) && !leaderHasOrigin;
+            time.deeds.add(askedOthers ? Deed.ROLL_BACK_TO_ORIGIN_OF_ANOTHER_MEMBER : Deed.ROLL_BACK);
+        } else if (!isOwn && outcome.contains("another group")) {
+            time.deeds.add(Deed.FOREIGN_BACKUP_REJECTED);
+        }
+    }
+
+    /** @param error the message of a failed rollback, or "" */
+    private void checkRollback(String error) {
+        boolean hadEffect = !replaced.isEmpty();
+        assertThat(!rolledBack || hadEffect).as("a confirmed rollback has an effect").isTrue();
+        if (hadEffect) {
+            assertThat(files.replacedStates())
+                    .as("the saved state, against the acknowledged commands %s", replaced)
+                    .anyMatch(saved -> saved.startsWith(replaced));
+        }
+        if (error.contains("is unchanged") || error.contains("Retry on node") || error.contains("No leader is known")) {
+            assertThat(hadEffect).as("the effect of a rejected rollback").isFalse();
+            assertThat(files.replacedStates()).as("the files of a rejected rollback").isEmpty();
+        }
     }
 
     /** Deletes the replica of a voter, and follows the advice of the check. */

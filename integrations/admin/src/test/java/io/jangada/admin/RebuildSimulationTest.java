@@ -197,6 +197,7 @@ final class RebuildSimulationTest {
     @Test
     void theCheckReportsSuspectsUntilARollback(@TempDir Path folder) {
         try (Hosts hosts = new Hosts(1, 2)) {
+            hosts.all.forEach(host -> host.savedStates = folder);
             hosts.admin.download(GROUP, folder.resolve("backup"));
             hosts.spoil(2);
             hosts.admin.compare(GROUP);

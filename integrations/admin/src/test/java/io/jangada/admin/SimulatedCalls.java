@@ -6,8 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.RaftHost;
 import io.jangada.admin.AdminWire.Action;
 import io.jangada.admin.AdminWire.Request;
-import io.jangada.api.RaftNode;
-import io.jangada.storage.PortableSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,8 +16,6 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -84,14 +80,6 @@ record SimulatedCalls(String operator, SimulatedTime time, List<SimulatedHost> h
                     throw new IllegalStateException("the process has ended");
                 }
                 return result.join();
-            }
-
-            @Override
-            public Path restore(RaftNode<?> leader, InputStream backup) {
-                await(requireNonNull(machine.local)
-                        .restore(PortableSnapshot.asBackup(backup), Runnable::run, Duration.ofMinutes(1))
-                        .future());
-                return Path.of("unsaved");
             }
         };
         MemorySocket socket = new MemorySocket();

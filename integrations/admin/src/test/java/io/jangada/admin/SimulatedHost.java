@@ -1,5 +1,8 @@
 package io.jangada.admin;
 
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.jangada.HostEnvironment;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
@@ -13,6 +16,7 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.BlockingCalls;
 import io.jangada.node.LocalNode;
 import io.jangada.node.SharedTransport;
 import io.jangada.node.Worker;
@@ -24,10 +28,13 @@ import io.jangada.testkit.disk.Survival;
 import io.jangada.testkit.virtual.VirtualProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +50,9 @@ final class SimulatedHost {
     /** True if a replica on this machine has ever voted or applied a command. */
     boolean hasPromised;
 
-    /** The node that this machine has started last. */
+    /** The folder for the states that rollbacks replace. */
     @Nullable
-    LocalNode<?> local;
+    Path savedStates;
 
     private final SimulatedTime time;
     private final boolean durable;
@@ -109,6 +116,12 @@ final class SimulatedHost {
         }
     }
 
+    /** Returns whether the folder of the group records an initial state. */
+    boolean hasOrigin() {
+        SimDisk disk = disks.get(GROUP);
+        return disk != null && disk.list().stream().anyMatch(name -> name.startsWith("ORIGIN-"));
+    }
+
     void setCapacity(long bytes) {
         disks.values().forEach(disk -> disk.setCapacity(bytes));
     }
@@ -135,7 +148,7 @@ final class SimulatedHost {
     }
 
     /** One process on this machine. */
-    private final class Run implements HostEnvironment {
+    private final class Run implements HostEnvironment, BlockingCalls {
         private final VirtualProcess process = new VirtualProcess(time.scheduler);
         private @Nullable RaftHost host;
 
@@ -191,7 +204,6 @@ final class SimulatedHost {
 
         @Override
         public void start(LocalNode<?> node) {
-            local = node;
             node.workers().forEach(worker -> drive(worker, () -> node.status().health() != NodeStatus.Health.CLOSED));
         }
 
@@ -200,6 +212,34 @@ final class SimulatedHost {
                     worker,
                     () -> time.random.nextLong(2_000_000),
                     now -> runs.getAsBoolean() ? worker.runOnce(now) : Long.MAX_VALUE);
+        }
+
+        @Override
+        public BlockingCalls blockingCalls() {
+            return this;
+        }
+
+        @Override
+        public void beforeWaiting(CompletableFuture<?> future) {
+            time.sleepUntil(() -> future.isDone() || !process.isAlive());
+            if (!process.isAlive()) {
+                throw new SimulatedTime.Killed();
+            }
+        }
+
+        @Override
+        public Executor reader(Executor own) {
+            return time::spawn;
+        }
+
+        /** The rollback can fail while its leader saves the state. */
+        @Override
+        public Path temporaryFolder() {
+            if (time.faultRate > 0 && time.random.nextInt(4) == 0) {
+                node().ifPresent(leader -> assertThat(leader.stepDown()).isNotNull());
+                time.sleepUpTo(2_000);
+            }
+            return requireNonNull(savedStates);
         }
 
         @Override

@@ -4,21 +4,26 @@ import io.jangada.testkit.sim.Scheduler;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.virtual.VirtualNetwork;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Runs blocking tasks in virtual time. Each task has a thread, but only one thread runs at a time. */
 final class SimulatedTime implements AutoCloseable {
     private static final long MILLI = 1_000_000;
+    private static final Pattern RANDOM_NAME = Pattern.compile("[0-9a-f]{8}-[0-9a-f-]{27}");
 
     final Scheduler scheduler = new Scheduler();
     final Random random;
     final VirtualNetwork network;
     final List<String> trace = new ArrayList<>();
+    final Set<SimulatedBackups.Deed> deeds = EnumSet.noneOf(SimulatedBackups.Deed.class);
     /** The probability of a long pause, and of other faults of a call. */
     double faultRate;
 
@@ -51,7 +56,7 @@ final class SimulatedTime implements AutoCloseable {
     }
 
     void note(String event) {
-        trace.add(scheduler.now() / MILLI + " ms: " + event);
+        trace.add(scheduler.now() / MILLI + " ms: " + RANDOM_NAME.matcher(event).replaceAll(""));
     }
 
     void afterUpTo(long millis, Runnable action) {

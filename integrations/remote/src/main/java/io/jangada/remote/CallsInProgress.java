@@ -3,6 +3,7 @@ package io.jangada.remote;
 import io.netty.channel.EventLoop;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -41,7 +42,7 @@ final class CallsInProgress {
         LOG.error("The client has failed, and rejects all requests. Remove the cause, and create another one", cause);
     }
 
-    /** Adds a call. The caller then checks {@link Network#failure}, because an earlier failure does not end the call. */
+    /** Adds a call. The caller then checks {@link Network#failure}, because an earlier one does not end the call. */
     void add(Call call) {
         calls.add(call);
     }
@@ -58,7 +59,7 @@ final class CallsInProgress {
     }
 
     private void checkLater() {
-        loop.schedule(check, 1, TimeUnit.SECONDS);
+        Future<?> unused = loop.schedule(check, 1, TimeUnit.SECONDS);
     }
 
     private void check() {

@@ -11,6 +11,7 @@ import io.jangada.api.error.OutcomeUnknownException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class ThreadFailureTest {
 
     private static void breakThread(Network network, boolean endsThread) {
         if (endsThread) {
-            network.threads.next().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            Future<?> unused = network.threads.next().shutdownGracefully(0, 0, TimeUnit.SECONDS);
         } else {
             network.execute(network.threads.next(), () -> {
                 throw new OutOfMemoryError("of the test");

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.jangada.MemberList;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
@@ -234,6 +235,30 @@ final class BackupsContractTest {
         assertThat(propose(
                         RealRig.group(restarted, GroupId.FIRST, new WordList()).start(), "d"))
                 .isEqualTo("a b d");
+    }
+
+    @Test
+    void eachLeaderOfAListedGroupAcceptsItsInitialState(@TempDir Path folder) throws Exception {
+        Path origin = write("first", folder.resolve("origin"));
+        byte[] other = Files.readAllBytes(write("other", folder.resolve("other")));
+        try (RealRig rig = RealRig.overTcp()) {
+            RaftNode<String> first = rig.start(
+                    rig.listed(1, MemberList.of(rig.addresses(1)), new WordList()).initialState(origin));
+            assertThat(propose(first, "a")).isEqualTo("first a");
+            restore(first, Files.readAllBytes(origin));
+            assertThat(propose(first, "b")).isEqualTo("first b");
+
+            RaftNode<String> later = rig.start(rig.listed(2, MemberList.of(rig.addresses(2)), new WordList()));
+            until(() -> first.status().raft().currentMembership().voters().size() == 2
+                    && !first.status().raft().currentMembership().isJoint());
+            later.readBarrier().get();
+            until(() -> first.transferLeadership(later.status().raft().self(), MINUTE)
+                    .handle((leader, failure) -> later.status().raft().leads())
+                    .join());
+            assertThatThrownBy(() -> restore(later, other)).hasMessageContaining("another group");
+            restore(later, Files.readAllBytes(origin));
+            assertThat(propose(first, "c")).isEqualTo("first c");
+        }
     }
 
     @Test

@@ -43,6 +43,7 @@ import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
+import io.jangada.node.restore.OriginSurvey;
 import io.jangada.node.running.CurrentConfig;
 import io.jangada.node.running.InboxReceiver;
 import io.jangada.node.running.InboxWriter;
@@ -94,6 +95,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final Standing standing;
     private final ReplicaChecks checks;
     private final Supplier<ReleaseSurvey> releases;
+    private final Supplier<OriginSurvey> origins;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeWiring<R> parts) {
@@ -108,6 +110,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.writer = parts.writer;
         this.checks = parts.checks;
         this.releases = parts.releases;
+        this.origins = parts.origins;
         this.callbacks = parts.workers.callbacks();
         this.exit = new LeaderExit(this, clock);
         this.standing = parts.standing;
@@ -353,6 +356,12 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
      */
     public CompletableFuture<Boolean> allMembersUpgraded() {
         return checks.upgraded(releases, writer::read);
+    }
+
+    /** Returns whether a member that answers has recorded this number of a backup as the origin of its data folder. */
+    public CompletableFuture<Boolean> beganWith(long origin) {
+        return checks.afterRead(
+                Long.MAX_VALUE, writer::read, (future, turn) -> origins.get().request(origin, future, turn));
     }
 
     @Override

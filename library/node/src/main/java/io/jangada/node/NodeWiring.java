@@ -69,6 +69,7 @@ import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
+import io.jangada.node.restore.OriginSurvey;
 import io.jangada.node.restore.Restores;
 import io.jangada.node.running.CurrentConfig;
 import io.jangada.node.running.InboxWriter;
@@ -92,6 +93,7 @@ final class NodeWiring<R extends @Nullable Object> {
     final @Nullable PeerSurvey survey;
     final ReplicaChecks checks;
     final DutySlot<ReleaseSurvey> releases;
+    final DutySlot<OriginSurvey> origins;
     final NodeLoop<R> loop;
     final NodeLifecycle<R> lifecycle;
     final InboxWriter<R> writer;
@@ -116,6 +118,7 @@ final class NodeWiring<R extends @Nullable Object> {
         BackgroundWorker background = workers.background();
         return new Duties(
                 restores,
+                origins.receiving(Notice.OriginQuery.class, Notice.Origin.class),
                 survey == null ? none() : always(survey).receiving(MembershipChange.class),
                 always(checks)
                         .receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY)
@@ -179,6 +182,7 @@ final class NodeWiring<R extends @Nullable Object> {
         this.driver =
                 new InstanceDriver(standing, survey, checks.verdict(), budget, applier::appliedIndex, inbox, firstId);
         this.restores = onUse(() -> new Restores(applier, inbox));
+        this.origins = onUse(() -> new OriginSurvey(workers.marks().atStart()));
         this.time = new GroupTime(clock, inbox);
         this.jobs = new LeaderJobs<>(standing.status(), workers.callbacks());
 

@@ -28,14 +28,14 @@ public final class Restore {
      * Restores a backup and waits for the result. Another thread reads the backup, so a read that blocks cannot delay
      * the end of the call, and an interrupt cannot close a file.
      */
-    public static void run(LocalNode<?> node, Backup backup, Duration timeout) throws IOException {
+    public static void run(LocalNode<?> node, Backup backup, Duration timeout, BlockingCalls calls) throws IOException {
         ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
             Thread thread = new Thread(task, "jangada-" + node.status().raft().self() + "-restore");
             thread.setDaemon(true);
             return thread;
         });
         try {
-            node.restore(backup, reader, timeout).await();
+            node.restore(backup, calls.reader(reader), timeout).await(calls);
         } catch (CompletionException e) {
             GroupId group = node.group().orElse(null);
             if (e.getCause() instanceof IOException failure) {
@@ -47,8 +47,9 @@ public final class Restore {
         }
     }
 
-    private void await() {
+    private void await(BlockingCalls calls) {
         try {
+            calls.beforeWaiting(future());
             future().get();
         } catch (ExecutionException e) {
             throw new CompletionException(e.getCause());

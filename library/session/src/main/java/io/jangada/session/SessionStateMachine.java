@@ -328,8 +328,8 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
     }
 
     /**
-     * Returns that of the wrapped state machine. If it has one, the node also compares the session table, except for the
-     * stored results, whose texts may differ.
+     * Returns that of the wrapped state machine. If it has one, the node also compares the session table, except for
+     * the stored results, whose texts may differ.
      */
     @Override
     public Optional<StateSnapshot> stateForDigest() {

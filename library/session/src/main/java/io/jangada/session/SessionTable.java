@@ -129,8 +129,8 @@ final class SessionTable {
     }
 
     /**
-     * Returns a checksum of all that decides whether a command is executed. It omits the stored results, whose texts may
-     * differ between members. Members of different releases compare it, so its value must not change.
+     * Returns a checksum of all that decides whether a command is executed. It omits the stored results, whose texts
+     * may differ between members. Members of different releases compare it, so its value must not change.
      */
     long digest() {
         long sum = mix(mix(logTimeMillis, limits.timeToLiveMillis()), limits.maxSessions());

@@ -8,11 +8,14 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import java.util.Collection;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
 
 /** The {@linkplain Membership#identity identity} of a group that starts from a backup. */
 public final class FirstIdentity {
+    public static final String ORIGIN_PREFIX = "ORIGIN-";
+
     private FirstIdentity() {}
 
     /** Returns these members with the identity of a group that they start from this backup. */
@@ -31,6 +34,16 @@ public final class FirstIdentity {
         String facts = backup.fingerprint() + " " + backup.index() + " " + backup.term() + " " + group + " "
                 + new TreeSet<>(members);
         return UUID.nameUUIDFromBytes(facts.getBytes(UTF_8)).getLeastSignificantBits();
+    }
+
+    /** Returns the number that identifies the backup with which a data folder began. */
+    public static long origin(SnapshotMeta backup, GroupId group) {
+        return of(backup, group, List.of());
+    }
+
+    /** Returns the name of the file that records an {@link #origin}. */
+    public static String originFile(long origin) {
+        return ORIGIN_PREFIX + Long.toHexString(origin);
     }
 
     /** Returns whether a group has an earlier identity, or has had it before a recovery. */

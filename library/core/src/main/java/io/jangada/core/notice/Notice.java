@@ -45,6 +45,8 @@ public sealed interface Notice {
             new Id(-11, ReleaseQuery.class, in -> new ReleaseQuery(in.number())),
             new Id(-12, Release.class, in -> new Release(in.number(), in.number(), in.number())),
             new Id(-13, TableDigest.class, in -> new TableDigest(in.number(), in.number())),
+            new Id(-14, OriginQuery.class, in -> new OriginQuery(in.number())),
+            new Id(-15, Origin.class, in -> new Origin(in.number(), in.number() != 0)),
         };
 
         public static Id of(Class<?> type) {
@@ -198,6 +200,24 @@ public sealed interface Notice {
         @Override
         public byte[] bytes() {
             return NoticeBytes.of(markId, digest);
+        }
+    }
+
+    /** Asks a member whether its data folder began with the backup that has this number. */
+    record OriginQuery(long origin) implements Notice {
+
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.of(origin);
+        }
+    }
+
+    /** The answer to an {@link OriginQuery}. */
+    record Origin(long origin, boolean isOwn) implements Notice {
+
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.of(origin, isOwn ? 1 : 0);
         }
     }
 

@@ -46,6 +46,8 @@ class NoticesTest {
         check(new Notice.ReleaseQuery(5), -11, "", 5);
         check(new Notice.Release(5, 8, 9), -12, "", 5, 8, 9);
         check(new Notice.TableDigest(5, 8), -13, "", 5, 8);
+        check(new Notice.OriginQuery(5), -14, "", 5);
+        check(new Notice.Origin(5, true), -15, "", 5, 1);
     }
 
     @Test

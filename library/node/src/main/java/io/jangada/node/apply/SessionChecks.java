@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
  * lost its sessions, and tracks their time. Only for the thread of the {@link Applier}, except where noted.
  *
  * <p>Sessions refuse the commands of a log without sessions, which would lose their data. A group with sessions can log
- * such commands too, up to release 0.5.0 or if a wrapper omits the validation. They are known to have had no effect only
- * if a session has executed a command before them. Otherwise the node stops, until its owner creates a file. The node
- * creates that file at the first executed command. Without the file, it examines its log.
+ * such commands too, up to release 0.5.0 or if a wrapper omits the validation. They are known to have had no effect
+ * only if a session has executed a command before them. Otherwise the node stops, until its owner creates a file. The
+ * node creates that file at the first executed command. Without the file, it examines its log.
  */
 public final class SessionChecks implements SessionListener {
     private static final Logger LOG = LoggerFactory.getLogger(SessionChecks.class);
@@ -44,7 +44,7 @@ public final class SessionChecks implements SessionListener {
     private enum Verdict {
         /** No applied command shows it yet. Proposals wait until this node has caught up. */
         UNKNOWN,
-        /** The sessions have refused a command before they executed one. Proposals wait; see {@link ApplyMode#DOUBT}. */
+        /** The sessions have refused a command before executing one. Proposals wait; see {@link ApplyMode#DOUBT}. */
         IN_DOUBT,
         ACCEPTED
     }

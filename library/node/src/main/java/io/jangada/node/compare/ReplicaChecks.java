@@ -105,8 +105,11 @@ public final class ReplicaChecks implements Duty {
         return afterRead(Long.MAX_VALUE, reader, (future, turn) -> survey.get().request(future, turn));
     }
 
-    /** After a linearizable read, this node has all earlier commands and members. The read fails on a stopped node. */
-    private <T> CompletableFuture<T> afterRead(
+    /**
+     * Runs work on the loop after a linearizable read, when this node has all earlier commands and members. The future
+     * fails if the node stops. Thread-safe.
+     */
+    public <T> CompletableFuture<T> afterRead(
             long deadlineNanos, Consumer<Request.Read<?>> reader, BiConsumer<RequestFuture<T>, Turn> work) {
         RequestFuture<T> future = new RequestFuture<>(parts.callbacks, null);
         if (calls.size() >= MAX_WAITING) {

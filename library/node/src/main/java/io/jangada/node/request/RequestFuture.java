@@ -70,10 +70,8 @@ public final class RequestFuture<T> extends CompletableFuture<T> implements Open
 
     @Override
     public void abandon(RuntimeException noEffect) {
-        fail(
-                mayTakeEffect
-                        ? new OutcomeUnknownException("the request may or may not take effect: " + noEffect.getMessage())
-                        : noEffect);
+        String unknown = "the request may or may not take effect: " + noEffect.getMessage();
+        fail(mayTakeEffect ? new OutcomeUnknownException(unknown) : noEffect);
     }
 
     /** Marks a request whose work causes no event for listeners. */

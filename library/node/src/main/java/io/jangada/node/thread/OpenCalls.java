@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls on a node that have not ended, wherever their requests are. An error can interrupt a thread while it moves a
- * request between two queues, and only this list then has the call. Thread-safe.
+ * The calls on a node that have not ended, wherever their requests are. An error can interrupt a thread while it moves
+ * a request between two queues, and only this list then has the call. Thread-safe.
  *
  * <p>Every request passes here, so adding a call takes a lock only once for each page, and removing it takes none.
  */

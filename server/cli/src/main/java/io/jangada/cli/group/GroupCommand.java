@@ -298,6 +298,26 @@ public final class GroupCommand implements Runnable {
         options.print("Saved group " + group + " in " + file, "group", group, "file", file);
     }
 
+    @Command(name = "rescue", description = "Downloads the state of one member, even without a quorum.")
+    int rescue(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Parameters(paramLabel = "ID", description = "Id of the member.") NodeId member,
+            @Parameters(paramLabel = "FILE", description = "The file to create.") Path file,
+            @Mixin AdminOptions options) {
+        return options.run(admin -> {
+            admin.rescue(group, member, file);
+            options.print(
+                    "Saved the state of member " + member + " of group " + group + " in " + file
+                            + ". It can lack acknowledged commands",
+                    "group",
+                    group,
+                    "member",
+                    member,
+                    "file",
+                    file);
+        });
+    }
+
     @Command(name = "backup", description = "Downloads all groups of the endpoints, each to FOLDER/GROUP.snapshot.")
     int backup(
             @Parameters(paramLabel = "FOLDER", description = "Is created if necessary.") Path folder,

@@ -241,6 +241,20 @@ final class VerdictTest {
     }
 
     @Test
+    void theStateOfAMemberWithoutAQuorumCanBeRescued() throws IOException {
+        start(1, 2);
+        run(0, "group create 7 --on 1,2");
+        count(1, 7);
+        stop(2);
+        Path file = folder.resolve("rescued");
+
+        assertThat(run(0, "group rescue 7 1 " + file)).contains("can lack acknowledged commands");
+
+        run(0, "group create 8 --on 1 --from " + file);
+        assertThat(count(1, 8)).isEqualTo(2);
+    }
+
+    @Test
     void aRollbackRejectsTheBackupOfAnotherGroup() throws IOException {
         start(1, 2);
         run(0, "group create 7 --on 1");

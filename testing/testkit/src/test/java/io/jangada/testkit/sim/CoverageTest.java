@@ -60,7 +60,7 @@ class CoverageTest {
         // The OperatorSimulation of jangada-admin draws it.
         missing.remove("RaftHost.discard(GroupId)");
         missing.addAll(coverage.missingMethods(RaftNode.class));
-        // The simulations of jangada-admin call the first. The others add real files to calls that are drawn.
+        // These calls block, so the OperatorSimulation of jangada-admin draws them. HostOperatorsTest requires each.
         missing.removeAll(List.of(
                 "RaftNode.openBackup()",
                 "RaftNode.backup(Path)",
