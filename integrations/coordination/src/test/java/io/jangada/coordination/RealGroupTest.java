@@ -204,7 +204,8 @@ final class RealGroupTest {
         FencedLock old = start(patient().connectTo(addresses.subList(3, 4))).lock("a");
         hold(old);
         lost.close();
-        Coordination next = start(withDefaultWait("new").serveClients(addresses.get(3)));
+        // At the previous address, the holder would find the new group within seconds, and release its lock.
+        Coordination next = start(withDefaultWait("new").serveClients(addresses.get(4)));
         next.map("m").owned().put("k", "v");
         assertThat(next.lock("a").tryLock()).isFalse();
         assertThat(old.isHeldByCurrentThread()).isTrue();

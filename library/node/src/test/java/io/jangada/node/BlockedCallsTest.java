@@ -203,6 +203,8 @@ class BlockedCallsTest {
         while (node.status().raft().commitIndex() < last) {
             Thread.onSpinWait();
         }
+        // The loop publishes the index before it queues the entries. It answers this call afterwards.
+        assertThat(get(node.transferLeadership(SELF, PATIENCE))).isEqualTo(SELF);
         open.countDown();
         assertThat(get(gate)).isTrue();
     }
@@ -257,6 +259,11 @@ class BlockedCallsTest {
         CompletableFuture<String> last = propose("d");
         node.onStatusChange(status -> block());
         node.close(Duration.ofSeconds(1));
+        // The blocked callback has used up the time in which the other workers end.
+        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        while (node.usesPorts() && untilNanos - System.nanoTime() > 0) {
+            Thread.sleep(10);
+        }
         assertThat(node.usesPorts()).isFalse();
         assertThat(get(all.get(1))).isEqualTo("b#3");
         assertThat(get(all.get(2))).isEqualTo("c#4");

@@ -194,6 +194,10 @@ final class WaitingRequests<R> {
             calls.end();
         }
         running = null;
+        // A slow query says nothing about the next batch, and no results wait while queries run.
+        if (deliveryDue) {
+            deliveryDue = false;
+        }
         if (!valid) {
             read.restart();
             if (!inbox.offer(read)) {
