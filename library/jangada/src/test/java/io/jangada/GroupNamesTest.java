@@ -80,6 +80,7 @@ class GroupNamesTest {
             "Peers",
             "PeriodicWorker",
             "CommitNotices",
+            "CallsInProgress",
             "LoopQueue",
             "RemoteServer",
             "ServerContext",
