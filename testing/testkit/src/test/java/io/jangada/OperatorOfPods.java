@@ -14,6 +14,7 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.ForcedMembership;
+import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.disk.Survival;
 import io.jangada.testkit.sim.SimRandom;
 import java.io.IOException;
@@ -46,6 +47,30 @@ final class OperatorOfPods {
     }
 
     void run() {
+        try {
+            operate();
+        } catch (SafetyViolation e) {
+            boolean isStall = e.promise().equals("Healing") || String.valueOf(e.getMessage()).contains("not all of");
+            if (!isStall || !waitsForSuspect()) {
+                throw e;
+            }
+            world.events.add("suspect keeps its snapshot");
+        }
+    }
+
+    /** With a wrong digest, all members are suspects and send no snapshot. Only a corrected release heals that. */
+    private boolean waitsForSuspect() {
+        List<OperatedMachine> running = world.running();
+        return running.stream()
+                .filter(pod -> pod.release == Release.UNORDERED_DIGEST)
+                .map(OperatedMachine::status)
+                .filter(status -> status.isSuspect(status.raft().self()))
+                .anyMatch(suspect -> running.stream()
+                        .anyMatch(pod -> pod.status().raft().lastIndex() + 1
+                                < suspect.raft().firstIndex()));
+    }
+
+    private void operate() {
         bootstrap(random.pick(List.of(Release.WITHOUT_DIGEST, Release.GOOD, Release.GOOD, Release.UNORDERED_DIGEST)));
         for (int left = 1 + random.below(2); left > 0 && pods.size() > 2; left--) {
             group.mustServe = true;
