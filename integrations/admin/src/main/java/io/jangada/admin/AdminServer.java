@@ -13,6 +13,7 @@ import io.jangada.admin.AdminWire.Reply;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
+import io.jangada.api.internal.FullHeap;
 import io.jangada.api.internal.SafeText;
 import io.jangada.transport.tls.CertificateName;
 import io.jangada.transport.tls.CertificateText;
@@ -56,7 +57,7 @@ public final class AdminServer implements AutoCloseable {
     private final boolean acceptsPlainText;
     private final Set<String> administrators;
     private final Set<AdminConnection> connections = ConcurrentHashMap.newKeySet();
-    private final Thread acceptor = new Thread(this::accept, "jangada-admin");
+    private final Thread acceptor = new Thread(FullHeap.repeating(this::accept), "jangada-admin");
 
     private AdminServer(Builder settings, ServerSocket port, @Nullable TlsSetup credentials, Protection protection) {
         this.acceptsPlainText = protection.insecure() || protection.acceptsPlainText();
@@ -85,7 +86,7 @@ public final class AdminServer implements AutoCloseable {
                 begin(new AdminConnection(port.accept()));
             } catch (SocketTimeoutException e) {
                 continue;
-            } catch (IOException e) {
+            } catch (Throwable e) {
                 if (!port.isClosed()) {
                     LOG.warn("cannot accept a connection for administration on {}: {}", address(), e.toString());
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
@@ -106,9 +107,15 @@ public final class AdminServer implements AutoCloseable {
             oldest.close();
         }
         connections.add(connection);
-        Thread thread = new Thread(() -> serve(connection), "jangada-admin-call");
-        thread.setDaemon(true);
-        thread.start();
+        try {
+            Thread thread = new Thread(() -> serve(connection), "jangada-admin-call");
+            thread.setDaemon(true);
+            thread.start();
+        } catch (Error e) {
+            connections.remove(connection);
+            connection.close();
+            throw e;
+        }
     }
 
     private void serve(AdminConnection connection) {

@@ -44,6 +44,7 @@ import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RequestFuture;
 import io.jangada.node.request.RestoreRequest;
+import io.jangada.node.restore.OriginSurvey;
 import io.jangada.node.running.CurrentConfig;
 import io.jangada.node.running.InboxReceiver;
 import io.jangada.node.running.InboxWriter;
@@ -98,6 +99,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final ReplicaChecks checks;
     private final Supplier<ReleaseSurvey> releases;
     private final GroupTime time;
+    private final Supplier<OriginSurvey> origins;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeWiring<R> parts) {
@@ -113,6 +115,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.checks = parts.checks;
         this.releases = parts.releases;
         this.time = parts.time;
+        this.origins = parts.origins;
         this.callbacks = parts.workers.callbacks();
         this.exit = new LeaderExit(this, clock);
         this.standing = parts.standing;
@@ -358,6 +361,12 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
      */
     public CompletableFuture<Boolean> allMembersUpgraded() {
         return checks.upgraded(releases, writer::read);
+    }
+
+    /** Returns whether a member that answers has recorded this number of a backup as the origin of its data folder. */
+    public CompletableFuture<Boolean> beganWith(long origin) {
+        return checks.afterRead(
+                Long.MAX_VALUE, writer::read, (future, turn) -> origins.get().request(origin, future, turn));
     }
 
     @Override

@@ -70,11 +70,13 @@ import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
+import io.jangada.node.restore.OriginSurvey;
 import io.jangada.node.restore.Restores;
 import io.jangada.node.running.CurrentConfig;
 import io.jangada.node.running.InboxWriter;
 import io.jangada.node.running.NodeLifecycle;
 import io.jangada.node.running.NodeParts;
+import io.jangada.node.thread.OpenCalls;
 import io.jangada.node.thread.UserCalls;
 import io.jangada.node.time.ClockSurvey;
 import io.jangada.node.time.GroupTime;
@@ -93,6 +95,7 @@ final class NodeWiring<R extends @Nullable Object> {
     final ReplicaChecks checks;
     final DutySlot<ReleaseSurvey> releases;
     final GroupTime time;
+    final DutySlot<OriginSurvey> origins;
     final NodeLoop<R> loop;
     final NodeLifecycle<R> lifecycle;
     final InboxWriter<R> writer;
@@ -116,10 +119,11 @@ final class NodeWiring<R extends @Nullable Object> {
         BackgroundWorker background = workers.background();
         return new Duties(
                 restores,
+                origins.receiving(Notice.OriginQuery.class, Notice.Origin.class),
                 survey == null ? none() : always(survey).receiving(MembershipChange.class),
                 always(checks)
                         .receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY)
-                        .receiving(Effects.ReadChunk.class, SnapshotMeta.class),
+                        .receiving(Notice.TableDigest.class, Effects.ReadChunk.class, SnapshotMeta.class),
                 versions.receiving(VERSION_QUERY, VERSION),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
                 always(new ClockSurvey(time, workers.clock(), firstId)).receiving(CLOCK_QUERY, CLOCK),
@@ -179,6 +183,7 @@ final class NodeWiring<R extends @Nullable Object> {
         this.driver =
                 new InstanceDriver(standing, survey, checks.verdict(), budget, applier::appliedIndex, inbox, firstId);
         this.restores = onUse(() -> new Restores(applier, inbox));
+        this.origins = onUse(() -> new OriginSurvey(workers.marks().atStart()));
         this.time = new GroupTime(clock, inbox);
         this.jobs = new LeaderJobs<>(standing.status(), workers.callbacks());
 
@@ -214,8 +219,9 @@ final class NodeWiring<R extends @Nullable Object> {
                         raft, inbox, workers.journal(), applier, standing, fitness, reports, watchdog));
         Duties duties = duties(firstId);
         var steps = new CoreSteps(initial, raft, standing, executor, submitter, reports, fitness, duties, inbox, clock);
+        OpenCalls open = workers.callbacks().openCalls();
         NodeLoop<R> created =
-                new NodeLoop<>(steps, inbox, standing, duties, submitter, executor, reports, timers, clock);
+                new NodeLoop<>(steps, inbox, standing, duties, submitter, executor, reports, timers, open, clock);
         return new NodeParts<>(
                 self,
                 created,

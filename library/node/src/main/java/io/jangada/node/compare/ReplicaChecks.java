@@ -11,6 +11,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.notice.Notice;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
@@ -104,8 +105,11 @@ public final class ReplicaChecks implements Duty {
         return afterRead(Long.MAX_VALUE, reader, (future, turn) -> survey.get().request(future, turn));
     }
 
-    /** After a linearizable read, this node has all earlier commands and members. The read fails on a stopped node. */
-    private <T> CompletableFuture<T> afterRead(
+    /**
+     * Runs work on the loop after a linearizable read, when this node has all earlier commands and members. The future
+     * fails if the node stops. Thread-safe.
+     */
+    public <T> CompletableFuture<T> afterRead(
             long deadlineNanos, Consumer<Request.Read<?>> reader, BiConsumer<RequestFuture<T>, Turn> work) {
         RequestFuture<T> future = new RequestFuture<>(parts.callbacks, null);
         if (calls.size() >= MAX_WAITING) {
@@ -135,6 +139,11 @@ public final class ReplicaChecks implements Duty {
     @Override
     public void receive(Message message, Turn turn) {
         comparisons.receive((StateNotice) message, turn);
+    }
+
+    @Override
+    public void receive(NodeId from, Notice notice, Turn turn) {
+        comparisons.receive(from, (Notice.TableDigest) notice, turn);
     }
 
     /** Reads a piece of a snapshot when the gate permits it, or records that the state may become a copy. */
