@@ -1,7 +1,10 @@
 package io.jangada;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.LogPosition;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +21,7 @@ import java.util.function.Consumer;
  */
 final class OperatedHistory {
     private final Map<Long, Long> parents = new HashMap<>();
+    private final Map<Long, LogPosition> positions = new HashMap<>();
     private final Consumer<String> mixed;
 
     OperatedHistory(Consumer<String> mixed) {
@@ -35,6 +39,16 @@ final class OperatedHistory {
             at = parents.get(at);
         }
         return at != null;
+    }
+
+    /** A recovery can commit a command that the lost group has dropped and repeated at another index. */
+    void forgetParents() {
+        parents.clear();
+    }
+
+    /** Returns the index and the term that the state machines have got with a command. */
+    LogPosition positionOf(long command) {
+        return requireNonNull(positions.get(command));
     }
 
     boolean startsFromBackup(long command) {
@@ -106,6 +120,7 @@ final class OperatedHistory {
                 mixed.accept(
                         "command " + command + " follows " + parent + " on one node and " + latest + " on another");
             }
+            positions.put(command, new LogPosition(index, term));
             latest = command;
             return command;
         }

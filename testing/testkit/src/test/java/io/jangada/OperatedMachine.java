@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A simulated machine that starts its node with the production builder. */
 final class OperatedMachine implements Site {
+    private static final long START_MILLIS = 1_800_000_000_000L;
+
     final int environment;
     final int number;
     int id;
@@ -60,6 +62,7 @@ final class OperatedMachine implements Site {
     /** The addresses in the settings of the latest start. */
     Set<String> named = Set.of();
 
+    long clockErrorMillis;
     boolean wasErased;
     boolean isolated;
     boolean mayFail;
@@ -193,7 +196,17 @@ final class OperatedMachine implements Site {
 
     @Override
     public Clock clock() {
-        return world::now;
+        return new Clock() {
+            @Override
+            public long nanoTime() {
+                return world.now();
+            }
+
+            @Override
+            public long epochMillis() {
+                return START_MILLIS + world.now() / 1_000_000 + clockErrorMillis;
+            }
+        };
     }
 
     @Override

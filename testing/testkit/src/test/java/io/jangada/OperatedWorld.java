@@ -6,6 +6,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Limits;
 import io.jangada.core.membership.Succession;
+import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Membership;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.testkit.check.SafetyViolation;
@@ -69,6 +70,11 @@ final class OperatedWorld {
     long acknowledged;
 
     long commands;
+
+    /** The highest index and term of all acknowledged commands, and of those before the latest restore or recovery. */
+    private LogPosition seen = new LogPosition(0, 0);
+
+    private LogPosition lost = seen;
     private @Nullable SafetyViolation violation;
 
     OperatedWorld(long seed) {
@@ -171,6 +177,7 @@ final class OperatedWorld {
                 .propose(OperatedHistory.bytesOf(++commands), Duration.ofSeconds(2))
                 .thenApply(command -> {
                     checkTermAfterBackup(machine, command);
+                    checkPosition(history.positionOf(command));
                     if (acknowledged == 0 || history.leadsTo(acknowledged, command)) {
                         acknowledged = command;
                     } else if (!history.leadsTo(command, acknowledged)) {
@@ -182,6 +189,21 @@ final class OperatedWorld {
                     }
                     return command;
                 });
+    }
+
+    /** Records that all earlier groups have stopped, and that the next one can lack their commands. */
+    void nextEpoch() {
+        lost = seen;
+        acknowledged = 0;
+        history.forgetParents();
+    }
+
+    private void checkPosition(LogPosition position) {
+        report(
+                position.index() > lost.index() && position.term() > lost.term(),
+                "NumbersRise",
+                "a command has " + position + ", but a lost group has reached " + lost);
+        seen = new LogPosition(Math.max(seen.index(), position.index()), Math.max(seen.term(), position.term()));
     }
 
     /** The group from which a backup comes can have held further elections. */

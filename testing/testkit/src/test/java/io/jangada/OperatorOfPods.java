@@ -6,7 +6,6 @@ import io.jangada.OperatedHistory.Release;
 import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.RaftStatus;
-import io.jangada.core.membership.Succession;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -453,7 +452,7 @@ final class OperatorOfPods {
             requireNonNull(lost.get(0).transport)
                     .send(
                             GroupId.FIRST,
-                            new VoteResponse(from.self(), to, from.term() + 2 * Succession.SKIPPED_TERMS, false));
+                            new VoteResponse(from.self(), to, from.term() + (1L << 52), false));
             group.pass(1_500);
         }
         for (int left = transfers; left > 0; left--) {

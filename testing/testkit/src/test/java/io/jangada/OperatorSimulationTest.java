@@ -39,9 +39,23 @@ public class OperatorSimulationTest {
         return failureOf(seed, new OperatedWorld(seed));
     }
 
+    /** Each fourth seed continues with restores, in a world of their own. */
     private static String failureOf(long seed, OperatedWorld world) {
+        String failure = failureOf(seed, world, false);
+        if (!failure.isEmpty() || seed % 4 != 1) {
+            return failure;
+        }
+        OperatedWorld second = new OperatedWorld(seed);
+        failure = failureOf(seed, second, true);
+        world.events.addAll(second.events);
+        return failure;
+    }
+
+    private static String failureOf(long seed, OperatedWorld world, boolean restores) {
         try {
-            if (seed % 4 >= 2) {
+            if (restores) {
+                new OperatorOfRestores(world).run();
+            } else if (seed % 4 >= 2) {
                 new OperatorOfPods(world).run();
             } else if (seed % 4 == 0) {
                 new OperatorWithIds(world, BACKUPS).run();
@@ -51,7 +65,7 @@ public class OperatorSimulationTest {
             return "";
         } catch (SafetyViolation e) {
             return e.getMessage() + "\n" + world.describe();
-        } catch (RuntimeException | AssertionError e) {
+        } catch (IOException | RuntimeException | AssertionError e) {
             return "NoFailure: " + e + ": " + e.getCause() + "\n" + world.describe();
         }
     }
@@ -84,6 +98,8 @@ public class OperatorSimulationTest {
                         "rolling deployment",
                         "removal",
                         "recovery",
+                        "one backup twice",
+                        "recovery during the start of an epoch",
                         "new addresses",
                         "second history",
                         "surge",

@@ -74,6 +74,11 @@ public abstract class ForwardingStateMachine<R extends @Nullable Object> impleme
     }
 
     @Override
+    public void epochStarted(long index, long term, long start) {
+        wrapped.epochStarted(index, term, start);
+    }
+
+    @Override
     public long nextTimerMillis() {
         return wrapped.nextTimerMillis();
     }

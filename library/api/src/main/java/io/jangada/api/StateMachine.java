@@ -108,11 +108,23 @@ public interface StateMachine<R extends @Nullable Object> {
     default void membershipApplied(long index, long term, Membership membership) {}
 
     /**
-     * Called before {@link #membershipApplied} if an operator has recovered the group from a lost quorum with this
-     * entry. Acknowledged commands can be missing, so end all leases here. All nodes make this call between the same
+     * Called at least once before the first command after the recovery from a lost quorum, or after the start from a
+     * backup. Acknowledged commands can be missing, so end all leases here. All nodes make this call between the same
      * commands.
      */
     default void groupRecovered(long index, long term) {}
+
+    /**
+     * Called before the group enters a new epoch, after a recovery or the start from a backup. Raise the counters of
+     * ids in the state here. The default calls {@link #groupRecovered}. All nodes make this call between the same
+     * commands. They then restore a snapshot of the state at the index {@code start}.
+     *
+     * @param start a number above all indexes and terms of the lost group, and below those of all later commands. It
+     *     is the time of the majority in microseconds since 1970, unless the log is ahead of that time
+     */
+    default void epochStarted(long index, long term, long start) {
+        groupRecovered(index, term);
+    }
 
     /**
      * Returns the time of the earliest timer in the state, in milliseconds since 1970, or {@link Timers#NEVER}. When

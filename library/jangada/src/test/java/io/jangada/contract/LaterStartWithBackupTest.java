@@ -119,8 +119,11 @@ class LaterStartWithBackupTest {
     void aRaisedCopyNeedsAnEmptyFolder(boolean listed) throws IOException {
         orderAfter(new LogPosition(70, 7), listed);
         assertRefused(() -> orderAfter(new LogPosition(1_000_000_070, 7), listed));
-        eraseOrigin();
-        assertRefused(() -> orderAfter(new LogPosition(1_000_000_070, 7), listed));
+        if (!listed) {
+            // With a list, only the first snapshot shows the origin, and the epoch has replaced it.
+            eraseOrigin();
+            assertRefused(() -> orderAfter(new LogPosition(1_000_000_070, 7), listed));
+        }
         assertThat(orderAfter(new LogPosition(70, 7), listed).split(" ")).hasSize(3);
     }
 }

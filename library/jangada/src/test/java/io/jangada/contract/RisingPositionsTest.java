@@ -15,9 +15,11 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.error.RaftException;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.Outcomes;
 import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
@@ -80,48 +82,68 @@ class RisingPositionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ids", "list", "folder", "host"})
-    void aNewGroupFollowsItsBackupAndTheTermsOfTheLostGroup(String kind) throws Exception {
-        LogPosition last = loseGroup(false);
-        RaftNode<String> node = startFrom(backup, kind, false);
-        assertThat(order(node)).hasSize(6).isSorted().doesNotHaveDuplicates();
-        assertThat(tokenOf(node)).isGreaterThan(last.term());
+    @ValueSource(strings = {"ids", "list", "folder", "host", "files"})
+    void eachGroupFromOneBackupIsAboveAllEarlierOnes(String kind) throws Exception {
+        boolean inFolder = kind.equals("files");
+        LogPosition last = loseGroup(inFolder);
+        for (int round = 0; round < 2; round++) {
+            RaftNode<String> node = startFrom(backup, kind, "new" + round, inFolder);
+            long token = tokenOf(node);
+            List<Long> numbers = order(node);
+            assertThat(numbers).hasSize(6).isSorted();
+            assertThat(numbers.get(5)).isGreaterThan(last.index());
+            assertThat(token).isGreaterThan(last.term());
+            last = new LogPosition(order(node).get(6), token);
+            rig.stopAll();
+        }
     }
 
     @Test
     void onlyTheFirstElectionOfANewGroupSkipsTerms() throws Exception {
         loseGroup(false);
-        RaftNode<String> node = startFrom(backup, "ids", false);
+        RaftNode<String> node = startFrom(backup, "ids", "new", false);
         long first = tokenOf(node);
         node.takeSnapshot().join();
         rig.stopAll();
-        assertThat(tokenOf(startFrom(backup, "ids", false))).isBetween(first + 1, first + 100);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRaisedBackupRepeatsNoIndexOfTheLostGroup(boolean inFolder) throws Exception {
-        loseGroup(inFolder);
-        LogPosition raised = new LogPosition(5_000_000_000L, 6_000_000_000L);
-        raise(raised);
-        RaftNode<String> node = startFrom(converted, "ids", inFolder);
-        assertThat(order(node)).hasSize(6).isSorted().anyMatch(number -> number > raised.index());
-        assertThat(tokenOf(node)).isGreaterThan(raised.term());
+        assertThat(tokenOf(startFrom(backup, "ids", "new", false))).isBetween(first + 1, first + 100);
     }
 
     @Test
-    void aCopyNeverHasALowerPosition() throws Exception {
-        PortableSnapshot.write(StateSnapshot.of(new byte[3]), new LogPosition(70, 7), backup);
-        assertThatThrownBy(() -> raise(new LogPosition(Long.MAX_VALUE, 1)))
-                .isInstanceOf(IllegalArgumentException.class);
-        raise(new LogPosition(0, 9));
-        assertThat(positionOf(converted)).isEqualTo(new LogPosition(70, 9));
+    void aBackupThatIsAheadOfTheClockIsPassedToo() throws Exception {
+        LogPosition ahead = new LogPosition(1L << 56, 1L << 55);
+        PortableSnapshot.write(StateSnapshot.of("68 70".getBytes(UTF_8)), ahead, backup);
+        RaftNode<String> node = startFrom(backup, "ids", "new", false);
+        assertThat(order(node).get(2)).isGreaterThan(ahead.index() + 1_000_000_000);
+        assertThat(tokenOf(node)).isGreaterThan(ahead.term() + 1_000_000_000);
+    }
+
+    @Test
+    void aStateMachineWithoutSnapshotsStopsAfterARecoveryUntilItHasThem() throws Exception {
+        List<RaftNode<String>> nodes = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            nodes.add(rig.start(rig.member(id, 3, withoutSnapshots())));
+        }
+        long before = order(nodes.get(0)).get(0);
+        rig.stopAll();
+        NodeFolder.at(rig.path("n1")).keepOnly(List.of(ONE));
+        RaftNode<String> survivor = start("n1", withoutSnapshots(), builder -> builder.self(1, "n1:1"));
+        assertThatThrownBy(() -> order(survivor)).hasCauseInstanceOf(RaftException.class);
+        Outcomes.untilFailed(survivor);
+        assertThat(survivor.status().failure()).hasMessageContaining("Implement snapshot() and restore()");
+        rig.stopAll();
+        List<Long> numbers = order(startAlone("n1", false));
+        assertThat(numbers).hasSize(2).startsWith(before);
+        assertThat(numbers.get(1)).isGreaterThan(1_000_000_000);
+    }
+
+    private static StateMachine<String> withoutSnapshots() {
+        return new NumberedOrders(false)::apply;
     }
 
     @Test
     void aWrittenStateStartsAfterItsPosition() throws Exception {
         PortableSnapshot.write(StateSnapshot.of("68 70".getBytes(UTF_8)), new LogPosition(70, 7), backup);
-        assertThat(order(startFrom(backup, "host", false)))
+        assertThat(order(startFrom(backup, "host", "new", false)))
                 .hasSize(3)
                 .isSorted()
                 .doesNotHaveDuplicates();
@@ -167,7 +189,7 @@ class RisingPositionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"append", "keepOnly", "keepOnly twice"})
-    void aSurvivorThatMissedElectionsRepeatsNoTerm(String recovery) throws Exception {
+    void aSurvivorThatMissedElectionsRepeatsNoNumber(String recovery) throws Exception {
         List<RaftNode<String>> nodes = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             nodes.add(rig.start(rig.member(id, 3, new NumberedOrders(false))));
@@ -175,9 +197,10 @@ class RisingPositionsTest {
         order(nodes.get(0));
         nodes.get(0).close();
         long lost = 0;
+        long lostIndex = 0;
         for (int round = 0; round < 4; round++) {
             RaftNode<String> next = nodes.get(1 + round % 2);
-            order(next);
+            lostIndex = order(next).get(round + 1);
             if (!next.status().raft().leads()) {
                 nodes.get(2 - round % 2)
                         .transferLeadership(next.status().raft().self(), MINUTE)
@@ -199,8 +222,10 @@ class RisingPositionsTest {
         if (recovery.endsWith("twice")) {
             survivor.keepOnly(List.of(ONE));
         }
-        long first = tokenOf(startAlone("n1", false));
+        RaftNode<String> recovered = startAlone("n1", false);
+        long first = tokenOf(recovered);
         assertThat(first).isGreaterThan(lost);
+        assertThat(order(recovered).get(1)).isGreaterThan(lostIndex);
         rig.stopAll();
         assertThat(tokenOf(startAlone("n1", false))).isBetween(first + 1, first + 100);
     }
@@ -222,22 +247,22 @@ class RisingPositionsTest {
         return last;
     }
 
-    private RaftNode<String> startFrom(Path file, String kind, boolean inFolder) throws IOException {
+    private RaftNode<String> startFrom(Path file, String kind, String name, boolean inFolder) throws IOException {
         NumberedOrders orders = new NumberedOrders(inFolder);
         if (kind.equals("folder")) {
             try (InputStream in = Files.newInputStream(file)) {
-                NodeFolder.at(rig.path("new"))
+                NodeFolder.at(rig.path(name))
                         .create(new LogIdentity(new ClusterId(1), ONE), Membership.ofVoters(ONE), in);
             }
-            return startAlone("new", inFolder);
+            return startAlone(name, inFolder);
         } else if (kind.equals("host")) {
-            RaftHost host = rig.start(rig.host(1).directory(rig.path("new")));
+            RaftHost host = rig.start(rig.host(1).directory(rig.path(name)));
             return RealRig.group(host, new GroupId(7), orders)
                     .initialState(file)
                     .start();
         }
         MemberList list = MemberList.of(List.of("n1:1")).self("n1:1");
-        return start("new", orders, builder -> (kind.equals("list") ? builder.members(list) : builder.self(1, "n1:1"))
+        return start(name, orders, builder -> (kind.equals("list") ? builder.members(list) : builder.self(1, "n1:1"))
                 .initialState(file));
     }
 
@@ -248,12 +273,6 @@ class RisingPositionsTest {
     private <R> RaftNode<R> start(String name, StateMachine<R> machine, UnaryOperator<Jangada<R>> members)
             throws IOException {
         return rig.start(members.apply(rig.connect(Jangada.builder(machine))).directory(rig.path(name)));
-    }
-
-    private void raise(LogPosition position) throws IOException {
-        try (InputStream in = Files.newInputStream(backup)) {
-            PortableSnapshot.open(in).writeAfter(position, converted);
-        }
     }
 
     private static void restore(RaftNode<?> leader, Path file) throws IOException {

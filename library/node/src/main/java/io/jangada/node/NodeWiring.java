@@ -19,9 +19,11 @@ import static io.jangada.node.duty.DutySlot.when;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
+import io.jangada.api.internal.WithoutEpochs;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Transport;
+import io.jangada.core.config.Options;
 import io.jangada.core.event.Effects;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.RepairResponse;
@@ -69,6 +71,7 @@ import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
+import io.jangada.node.restore.EpochStart;
 import io.jangada.node.restore.Restores;
 import io.jangada.node.running.CurrentConfig;
 import io.jangada.node.running.InboxWriter;
@@ -115,6 +118,7 @@ final class NodeWiring<R extends @Nullable Object> {
         BackgroundWorker background = workers.background();
         return new Duties(
                 restores,
+                when(workers.raft()::awaitsEpoch, () -> new EpochStart(applier, releases, time)),
                 survey == null ? none() : always(survey).receiving(MembershipChange.class),
                 always(checks)
                         .receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY)
@@ -143,7 +147,7 @@ final class NodeWiring<R extends @Nullable Object> {
     }
 
     NodeWiring(NodeConfig given, LocalNode.Ports ports, StateMachine<R> stateMachine, long seed) {
-        NodeConfig initial = given.withRaft(given.raft().withFreesSpace(UserCalls.freesSpace(stateMachine)));
+        NodeConfig initial = configFor(stateMachine, given);
         InstanceSetup setup = ports.transport() instanceof InstanceTransport both ? both.setup() : null;
         this.transport = ports.transport() instanceof InstanceTransport both ? both.transport() : ports.transport();
         this.host = transport instanceof GroupTransport shared ? shared : null;
@@ -193,6 +197,11 @@ final class NodeWiring<R extends @Nullable Object> {
         this.lifecycle = new NodeLifecycle<>(parts);
         this.writer = new InboxWriter<>(config, inbox, parts, lifecycle, admission, requests, jobs, restores);
         connections.connectToMembers();
+    }
+
+    private static NodeConfig configFor(StateMachine<?> machine, NodeConfig given) {
+        Options options = given.raft().options().withEpochs(!(machine instanceof WithoutEpochs));
+        return given.withRaft(given.raft().withOptions(options).withFreesSpace(UserCalls.freesSpace(machine)));
     }
 
     private NodeParts<R> loopWith(NodeConfig initial, CommandAdmission admission, long firstId) {

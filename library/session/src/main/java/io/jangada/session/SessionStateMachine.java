@@ -273,6 +273,11 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
     }
 
     @Override
+    public void epochStarted(long index, long term, long start) {
+        inner.epochStarted(index, term, start);
+    }
+
+    @Override
     public long nextTimerMillis() {
         return inner.nextTimerMillis();
     }

@@ -316,32 +316,19 @@ public final class PortableSnapshot {
      * @param file must not exist
      */
     public void writeWith(StateFile first, Path file) throws IOException {
-        copy(requireNonNull(first, "first"), new LogPosition(meta.index(), meta.term()), file);
-    }
-
-    /**
-     * Writes a verified copy for a new group whose indexes and terms are higher than those of this snapshot and of the
-     * position. Such a group repeats none that a lost group has used after the backup. Can be called once.
-     *
-     * @param file must not exist
-     */
-    public void writeAfter(LogPosition used, Path file) throws IOException {
-        copy(null, new LogPosition(Math.max(meta.index(), used.index()), Math.max(meta.term(), used.term())), file);
-    }
-
-    private void copy(@Nullable StateFile first, LogPosition at, Path file) throws IOException {
+        requireNonNull(first, "first");
+        LogPosition at = new LogPosition(meta.index(), meta.term());
         consume();
         Files.createFile(file, PrivateFiles.fileAttributes(file));
         ExportedContent source = new ExportedContent(meta, content);
-        try (InputStream in = first == null ? InputStream.nullInputStream() : first.open()) {
+        try (InputStream in = first.open()) {
             byte[] added = in.readAllBytes();
             StateSnapshot both = source.after(added);
             if (!meta.inFiles()) {
                 write(both, at, file);
                 return;
             }
-            Manifest manifest =
-                    first == null ? source.manifest() : source.manifest().after(first.name(), added);
+            Manifest manifest = source.manifest().after(first.name(), added);
             byte[] list = manifest.encoded();
             try (OutputStream out = PrivateFiles.replace(file)) {
                 out.write(header(at, manifest.contentBytes(), SnapshotFingerprint.of(list), list.length));

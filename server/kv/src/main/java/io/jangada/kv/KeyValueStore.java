@@ -3,6 +3,7 @@ package io.jangada.kv;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.WithoutEpochs;
 import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.engine.DamagedStoreException;
@@ -62,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  *       retry.
  * </ul>
  */
-public final class KeyValueStore implements StateMachine<KvResponse>, AutoCloseable {
+public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpochs, AutoCloseable {
     private final DiskPressure diskPressure = new DiskPressure();
     private final Generations generations;
     private final DeferredResponses responses;

@@ -15,6 +15,7 @@ package io.jangada.core.config;
  * @param earlyStart whether a starting node may stand for election before a full election timeout has passed. Do not
  *     use it if connections are made only after the start: commands that are forwarded to such an early leader may get
  *     lost, so that their outcome is unknown
+ * @param startsEpochs whether a recovered or restored group accepts commands only in a new epoch. The node sets it
  */
 public record Options(
         boolean forwardProposals,
@@ -22,8 +23,9 @@ public record Options(
         int clockDriftPercent,
         int promotionRounds,
         long incarnation,
-        boolean earlyStart) {
-    public static final Options DEFAULT = new Options(true, false, 10, 10, 0, false);
+        boolean earlyStart,
+        boolean startsEpochs) {
+    public static final Options DEFAULT = new Options(true, false, 10, 10, 0, false, false);
 
     public Options {
         if (clockDriftPercent < 0 || clockDriftPercent > 50) {
@@ -36,23 +38,33 @@ public record Options(
     }
 
     public Options withForwarding(boolean forward) {
-        return new Options(forward, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart);
+        return new Options(
+                forward, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart, startsEpochs);
     }
 
     public Options withLeaseReads(boolean allowed) {
-        return new Options(forwardProposals, allowed, clockDriftPercent, promotionRounds, incarnation, earlyStart);
+        return new Options(
+                forwardProposals, allowed, clockDriftPercent, promotionRounds, incarnation, earlyStart, startsEpochs);
     }
 
     /** Returns a copy with another {@link #clockDriftPercent}, from 0 to 50. */
     public Options withClockDriftPercent(int percent) {
-        return new Options(forwardProposals, leaseReads, percent, promotionRounds, incarnation, earlyStart);
+        return new Options(
+                forwardProposals, leaseReads, percent, promotionRounds, incarnation, earlyStart, startsEpochs);
     }
 
     public Options withIncarnation(long number) {
-        return new Options(forwardProposals, leaseReads, clockDriftPercent, promotionRounds, number, earlyStart);
+        return new Options(
+                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, number, earlyStart, startsEpochs);
     }
 
     public Options withEarlyStart(boolean early) {
-        return new Options(forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, early);
+        return new Options(
+                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, early, startsEpochs);
+    }
+
+    public Options withEpochs(boolean starts) {
+        return new Options(
+                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart, starts);
     }
 }

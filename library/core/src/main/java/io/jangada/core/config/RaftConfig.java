@@ -55,6 +55,10 @@ public record RaftConfig(
         return new RaftConfig(self, membership, timing, limits, snapshots, options, commands);
     }
 
+    public RaftConfig withOptions(Options changed) {
+        return new RaftConfig(self, membership, timing, limits, snapshots, changed, freesSpace);
+    }
+
     /**
      * Returns a copy with other settings for a running node.
      *

@@ -326,6 +326,22 @@ public sealed interface Event {
         }
     }
 
+    /** Requests the entries that start an epoch at this index and term. Only a leader that awaits one appends them. */
+    record AppendEpoch(long start) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onAppendEpoch(this);
+        }
+    }
+
+    /** Replaces the log by a durable snapshot at the start of a committed epoch. */
+    record EpochStored(SnapshotMeta snapshot) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onEpochStored(this);
+        }
+    }
+
     /** Keeps a node with an empty log from standing for election before this time. */
     record DelayFounding(long untilNanos) implements Event {
         @Override

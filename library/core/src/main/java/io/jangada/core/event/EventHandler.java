@@ -45,6 +45,10 @@ public interface EventHandler {
 
     default void onAppendRestore(Event.AppendRestore event) {}
 
+    default void onAppendEpoch(Event.AppendEpoch event) {}
+
+    default void onEpochStored(Event.EpochStored event) {}
+
     default void onReconfigure(Event.Reconfigure event) {}
 
     default void onPeerRefused(Event.PeerRefused event) {}

@@ -2,6 +2,7 @@ package io.jangada.core.log;
 
 import io.jangada.core.event.Recovered;
 import io.jangada.core.internal.Invariants;
+import io.jangada.core.membership.Epochs;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.LogPosition;
@@ -171,7 +172,8 @@ public final class RaftLog {
             return false;
         }
         if (index < baseIndex()) {
-            return (index == 0) == (term == 0) && term <= termAt(baseIndex());
+            long baseTerm = termAt(baseIndex());
+            return (index == 0) == (term == 0) && (term <= baseTerm || Epochs.mayStartAt(baseIndex(), baseTerm));
         }
         return termAt(index) == term;
     }

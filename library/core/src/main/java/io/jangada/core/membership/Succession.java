@@ -9,8 +9,8 @@ import java.util.List;
  */
 public final class Succession {
     /**
-     * The terms that a group skips after a recovery or a start from a backup. The lost members can have held further
-     * elections, and their leaders have used the terms as fencing tokens.
+     * The least number of terms that a group skips after a recovery or a start from a backup. The lost members can have
+     * held further elections, and their leaders have used the terms as fencing tokens.
      */
     public static final long SKIPPED_TERMS = 1_000_000;
 

@@ -12,6 +12,8 @@ import java.util.OptionalLong;
 public final class Entry {
     private static final byte[] EMPTY = new byte[0];
     private static final byte MARK = 1;
+    private static final byte EPOCH_NOTICE = 2;
+    private static final byte EPOCH_JUMP = 3;
 
     private final long index;
     private final long term;
@@ -51,11 +53,25 @@ public final class Entry {
 
     /** Returns a no-op at which the members compare their states. */
     public static Entry mark(long index, long term, long id) {
+        return tagged(index, term, id, MARK);
+    }
+
+    /** Returns a no-op that reports the start of an epoch to the state machine. */
+    public static Entry epochNotice(long index, long term, long start) {
+        return tagged(index, term, start, EPOCH_NOTICE);
+    }
+
+    /** Returns a no-op that moves the state before it to the start of an epoch. The entries after it are void. */
+    public static Entry epochJump(long index, long term, long start) {
+        return tagged(index, term, start, EPOCH_JUMP);
+    }
+
+    private static Entry tagged(long index, long term, long number, byte tag) {
         return new Entry(
                 index,
                 term,
                 EntryType.NO_OP,
-                new PayloadWriter().u64(id).u8(MARK).toBytes());
+                new PayloadWriter().u64(number).u8(tag).toBytes());
     }
 
     public static Entry command(long index, long term, byte[] payload) {
@@ -101,7 +117,21 @@ public final class Entry {
 
     /** Returns the id of an entry that {@link #mark} has created; empty for all other entries. */
     public OptionalLong markId() {
-        return type == EntryType.NO_OP && payload.length == Long.BYTES + 1 && payload[Long.BYTES] == MARK
+        return numberWith(MARK);
+    }
+
+    /** Returns the start in an entry that {@link #epochNotice} has created; empty for all other entries. */
+    public OptionalLong noticedEpoch() {
+        return numberWith(EPOCH_NOTICE);
+    }
+
+    /** Returns the start in an entry that {@link #epochJump} has created; empty for all other entries. */
+    public OptionalLong jumpTarget() {
+        return numberWith(EPOCH_JUMP);
+    }
+
+    private OptionalLong numberWith(byte tag) {
+        return type == EntryType.NO_OP && payload.length == Long.BYTES + 1 && payload[Long.BYTES] == tag
                 ? OptionalLong.of(new PayloadReader(payload, "a mark").u64())
                 : OptionalLong.empty();
     }

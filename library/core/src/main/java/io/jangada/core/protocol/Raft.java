@@ -228,6 +228,11 @@ public final class Raft {
         return roles.isRemoved();
     }
 
+    /** Returns whether the group was recovered or restored, and this node has not entered the new epoch. */
+    public boolean awaitsEpoch() {
+        return roles.awaitsEpoch();
+    }
+
     /**
      * Returns a peer whose existing group rejects this node with its empty log, or {@link NodeId#NONE}. A rejected node
      * neither votes nor stands, so that it cannot found a second group.

@@ -94,6 +94,13 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
         LogCompaction.compact(context.log, context.writes, keptAfter());
     }
 
+    @Override
+    public final void onEpochStored(Event.EpochStored event) {
+        if (event.snapshot().index() > context.log.commitIndex()) {
+            transitions.toEpoch(event.snapshot());
+        }
+    }
+
     /** Returns the index after which entries must stay in the log, although a snapshot covers them. */
     long keptAfter() {
         return Long.MAX_VALUE;

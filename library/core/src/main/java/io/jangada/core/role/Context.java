@@ -8,6 +8,7 @@ import io.jangada.core.event.Recovered;
 import io.jangada.core.internal.Invariants;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.WriteStream;
+import io.jangada.core.membership.Epochs;
 import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.membership.MembershipLog;
 import io.jangada.core.membership.Succession;
@@ -188,7 +189,22 @@ final class Context {
                 && log.lastIndex() > 0
                 && log.lastIndex() == log.snapshotIndex()
                 && hardState.equals(new HardState(log.lastTerm(), NodeId.NONE));
-        return Math.max(term() + 1, recovered || restored ? log.lastTerm() + Succession.SKIPPED_TERMS : 0);
+        return Math.max(term() + 1, recovered || restored ? log.lastTerm() + skippedTerms(log.lastTerm()) : 0);
+    }
+
+    /** Returns the terms that a recovered or restored group skips after an entry of this term. */
+    long skippedTerms(long lastTerm) {
+        return config.options().startsEpochs() ? Epochs.skippedTerms(lastTerm) : Succession.SKIPPED_TERMS;
+    }
+
+    /** Returns whether the group was recovered or restored, and this node has not entered the new epoch. */
+    boolean awaitsEpoch() {
+        return config.options().startsEpochs() && Epochs.awaits(snapshotTerm(), log.lastTerm());
+    }
+
+    private long snapshotTerm() {
+        SnapshotMeta snapshot = log.snapshot();
+        return snapshot == null ? log.termAt(log.baseIndex()) : snapshot.term();
     }
 
     /** Moves to a higher term, in which this node has not voted. */

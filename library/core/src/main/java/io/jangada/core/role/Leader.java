@@ -39,6 +39,9 @@ final class Leader extends ActiveRole {
     private final MembershipChanges changes;
     private final IdleCheck idle;
     private final WitnessCompaction witnesses;
+    /** The start of the epoch ends the term, so this holds for a whole leadership. */
+    private boolean awaitsEpoch;
+
     private long intervalNanos;
     private long heartbeatDeadlineNanos;
     private long maintenanceDeadlineNanos;
@@ -84,11 +87,11 @@ final class Leader extends ActiveRole {
 
     /** Returns whether this leader accepts changes, and may use its lease. */
     private boolean acceptsWork() {
-        return leaderIsLive() && !transfer.blocksWork();
+        return leaderIsLive() && !transfer.blocksWork() && !awaitsEpoch;
     }
 
     private boolean acceptsCommands() {
-        return leaderIsLive() && !transfer.holdsCommands();
+        return leaderIsLive() && !transfer.holdsCommands() && !awaitsEpoch;
     }
 
     /** Returns null while this leader accepts no commands. */
@@ -123,6 +126,7 @@ final class Leader extends ActiveRole {
         }
         // Earlier entries can be committed only together with one of this term (§5.4.2), and so can reads start (§8).
         proposals.append(Entry.noOp(context.log.lastIndex() + 1, context.term()));
+        awaitsEpoch = context.awaitsEpoch();
         changes.identifyGroup();
         transfer.leaveIfUnwanted();
         // The entry announces the leader, so the first heartbeat can wait.
@@ -312,6 +316,15 @@ final class Leader extends ActiveRole {
     public void onAppendTime(Event.AppendTime event) {
         if (acceptsCommands()) {
             proposals.appendTime(event.epochMillis());
+        }
+    }
+
+    @Override
+    public void onAppendEpoch(Event.AppendEpoch event) {
+        if (awaitsEpoch && !changes.isOpen()) {
+            proposals.append(Entry.epochNotice(context.log.lastIndex() + 1, context.term(), event.start()));
+            proposals.append(Entry.epochJump(context.log.lastIndex() + 1, context.term(), event.start()));
+            replicator.sendToAll(context.now(), context.out());
         }
     }
 

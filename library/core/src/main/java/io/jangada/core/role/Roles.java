@@ -179,6 +179,10 @@ public final class Roles {
     }
 
     /** See {@link RemovalCheck}. */
+    public boolean awaitsEpoch() {
+        return context.awaitsEpoch();
+    }
+
     public boolean isRemoved() {
         return removal.isRemoved();
     }

@@ -1,6 +1,10 @@
 package io.jangada.core.role;
 
+import io.jangada.core.membership.GroupRelation;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 
 /**
  * All transitions between roles.
@@ -17,6 +21,7 @@ import io.jangada.core.model.NodeId;
  *      +-------------------------------------------------------------------------------------+
  *
  *   Follower ---- leadership transfer (TimeoutNow) ----> Candidate
+ *   Leader ---- start of an epoch ----> Follower ----> Candidate
  *   Follower ---- majority has lost the leader ({@link EarlyPreVote}) ----> Candidate
  * </pre>
  *
@@ -90,6 +95,31 @@ final class Transitions {
         boolean stays = onRequest || succeedsItself;
         ledTerm = context.term();
         become(new Leader(context, this, stays, succeedsItself && requestedElection));
+    }
+
+    /** Continues after the snapshot of an epoch. Its term ends any leadership, so the last leader stands at once. */
+    void toEpoch(SnapshotMeta start) {
+        boolean leads = role instanceof Leader;
+        boolean hasLed = context.log.lastTerm() == ledTerm && role.leader().isNone();
+        Membership latest = context.membership();
+        // An operator can have recovered the group again, before this node had applied the start.
+        boolean recovered = GroupRelation.between(start.membership().membership().identity(), latest.identity())
+                == GroupRelation.SUCCESSOR;
+        long term = recovered ? start.term() + 1 : start.term();
+        if (term > context.term()) {
+            toFollowerInTerm(term, NodeId.NONE);
+        } else if (!(role instanceof Follower)) {
+            toFollower(NodeId.NONE);
+        }
+        context.install(start);
+        if (recovered) {
+            context.append(Entry.membership(start.index() + 1, term, latest));
+        }
+        if (leads && context.mayStartElection()) {
+            toCandidate(true);
+        } else if (hasLed && context.mayStartElection()) {
+            toPreCandidate();
+        }
     }
 
     private long electionDeadline() {

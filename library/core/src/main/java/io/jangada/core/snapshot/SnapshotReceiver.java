@@ -4,6 +4,7 @@ import io.jangada.core.event.Effects;
 import io.jangada.core.event.Event;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.WriteStream;
+import io.jangada.core.membership.Epochs;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
@@ -75,7 +76,8 @@ public final class SnapshotReceiver {
     public boolean contradictsCommitted(SnapshotMeta snapshot) {
         return snapshot.index() <= log.commitIndex()
                 ? !log.matches(snapshot.index(), snapshot.term())
-                : snapshot.term() < log.termAt(log.commitIndex());
+                : snapshot.term() < log.termAt(log.commitIndex())
+                        && !Epochs.mayStartAt(snapshot.index(), snapshot.term());
     }
 
     /**

@@ -224,7 +224,7 @@ final class ApplyCursor<R> {
     }
 
     private void applyFromDisk(long toIndex) throws IOException {
-        while (lastIndex < toIndex && !skips.waits()) {
+        while (lastIndex < toIndex && !skips.waits() && !trigger.epoch().isDue()) {
             List<Entry> entries = ports.log().read(lastIndex + 1, toIndex, READ_BYTES);
             if (entries.isEmpty()) {
                 // A snapshot from a leader resets the log, possibly before this worker has read the committed entries.
@@ -245,11 +245,14 @@ final class ApplyCursor<R> {
         if (entry.index() <= lastIndex) {
             return; // A restored snapshot contains it.
         }
-        if (mustWait(entry)) {
+        if (trigger.epoch().isDue() || mustWait(entry)) {
             return;
         }
         if (entry.index() != lastIndex + 1) {
             throw Invariants.violated("entry " + entry + " follows applied entry " + lastIndex);
+        }
+        if (!machine.isWitness() && trigger.epoch().startsWith(entry)) {
+            return; // The state machine never stores this index, so a restart finds the entry again.
         }
         if (entry.type() == EntryType.RESTORE && !restorer.isOpen()) {
             endBatch();

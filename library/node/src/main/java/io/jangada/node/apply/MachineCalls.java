@@ -98,6 +98,9 @@ final class MachineCalls<R> {
         if (failedCall != null) {
             return failedCall;
         }
+        if (why instanceof EpochSnapshot.UnsupportedException) {
+            return "it cannot start an epoch";
+        }
         if (why instanceof UnusableStateException) {
             return "its state differs from that of its group";
         }
@@ -221,6 +224,13 @@ final class MachineCalls<R> {
                     "StateMachine.membershipApplied",
                     entry,
                     () -> stateMachine.membershipApplied(entry.index(), entry.term(), membership));
+        }
+        OptionalLong epoch = entry.noticedEpoch();
+        if (epoch.isPresent()) {
+            call(
+                    "StateMachine.epochStarted",
+                    entry,
+                    () -> stateMachine.epochStarted(entry.index(), entry.term(), epoch.getAsLong()));
         }
         OptionalLong time = entry.epochMillis();
         if (time.isPresent()) {

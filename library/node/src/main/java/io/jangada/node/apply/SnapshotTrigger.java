@@ -9,6 +9,7 @@ import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.internal.SnapshotCalls;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.event.Event;
 import io.jangada.core.event.Recovered;
 import io.jangada.core.membership.MembershipLog;
 import io.jangada.core.model.Entry;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotTrigger {
     private static final int MAX_REQUESTS = 1_024;
+    private static final String EPOCH_STARTS = "the group starts an epoch after a restore or recovery; retry after it";
 
     private final StateMachine<?> stateMachine;
     private final SnapshotStore store;
@@ -50,6 +53,7 @@ final class SnapshotTrigger {
     private final SnapshotSchedule schedule;
     private final OverdueSnapshot overdue;
     private final EntrySkips skips;
+    private final EpochSnapshot epoch;
     private final Runnable wake;
     private final SnapshotWorker writer;
     private final LogTail tail = new LogTail();
@@ -74,6 +78,7 @@ final class SnapshotTrigger {
             StartState start,
             EntrySkips skips,
             OverdueSnapshot overdue,
+            EpochSnapshot epoch,
             Runnable wake) {
         this.stateMachine = stateMachine;
         this.store = store;
@@ -82,6 +87,7 @@ final class SnapshotTrigger {
         this.schedule = new SnapshotSchedule(shares);
         this.overdue = overdue;
         this.skips = skips;
+        this.epoch = epoch;
         this.wake = wake;
         this.membership = startMembership;
         this.recovered = start.recovered();
@@ -160,12 +166,14 @@ final class SnapshotTrigger {
 
     /** Returns the identity of the group before an entry that the state machine is about to apply. */
     long identityBefore(long entryIndex) {
+        return membershipBefore(entryIndex).membership().identity();
+    }
+
+    private MembershipAt membershipBefore(long entryIndex) {
         MembershipLog atStart = new MembershipLog(
                 MembershipLog.base(recovered.snapshot(), Membership.NONE),
                 recovered.log().memberships());
-        return (membership.index() < entryIndex ? membership : atStart.at(entryIndex - 1))
-                .membership()
-                .identity();
+        return membership.index() < entryIndex ? membership : atStart.at(entryIndex - 1);
     }
 
     private void updateMembership(Entry entry) {
@@ -179,6 +187,7 @@ final class SnapshotTrigger {
 
     /** Records that the state is that of this snapshot or of a later entry. */
     void restored(SnapshotMeta snapshot) {
+        epoch.restored(snapshot);
         if (snapshot.index() >= index) {
             index = snapshot.index();
             term = snapshot.term();
@@ -200,7 +209,12 @@ final class SnapshotTrigger {
 
     /** Returns the time at which {@link #batchEnded} must be called even without new entries. */
     long deadlineNanos() {
-        return schedule.deadlineNanos();
+        return epoch.isDue() ? epoch.retryAtNanos() : schedule.deadlineNanos();
+    }
+
+    /** Returns the snapshot that starts an epoch. */
+    EpochSnapshot epoch() {
+        return epoch;
     }
 
     /**
@@ -209,6 +223,11 @@ final class SnapshotTrigger {
      * @return true if the caller must call {@link SnapshotWorker#writeLive} before the state machine's next call
      */
     boolean batchEnded(long appliedIndex, Clock clock) {
+        if (epoch.isDue()) {
+            fail(takeRequests(), EPOCH_STARTS, null);
+            return membershipKnownTo >= appliedIndex
+                    && epoch.begin(membershipBefore(appliedIndex + 1), clock.nanoTime());
+        }
         if (shrinks && !(stateMachine instanceof Witness)) {
             shrinks = false;
             writer.releaseEntries();
@@ -236,6 +255,9 @@ final class SnapshotTrigger {
                     "a snapshot contains the membership, and this node has not received the entry with it yet; retry"
                             + " when the node has caught up",
                     null);
+        } else if (epoch.isAwaitedIn(term)) {
+            schedule.restart(index);
+            fail(waiting, EPOCH_STARTS, null);
         } else if (skips.mayBeSkipped(index)) {
             fail(waiting, "the group may skip a command that this node has applied; retry later", null);
         } else {
@@ -255,8 +277,8 @@ final class SnapshotTrigger {
             if (state.isPresent()) {
                 StateSnapshot guarded = writer.guard(state.get(), shares);
                 boolean frozen = guarded.isFrozen();
-                writer.write(
-                        new SnapshotWorker.Job(index, term, membership, guarded, frozen, largeBefore, waiting, wake));
+                Function<SnapshotMeta, Event> report = taken -> new Event.SnapshotTaken(taken, largeBefore);
+                writer.write(new SnapshotWorker.Job(index, term, membership, guarded, frozen, report, waiting, wake));
                 return !frozen;
             }
         } catch (Throwable e) {

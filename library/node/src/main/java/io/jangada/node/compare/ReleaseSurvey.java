@@ -39,9 +39,14 @@ public final class ReleaseSurvey implements Duty {
         this.round = run;
     }
 
-    void request(RequestFuture<Boolean> future, Turn turn) {
+    public void request(RequestFuture<Boolean> future, Turn turn) {
         calls.add(new Call(round, turn.nowNanos() + turn.patienceNanos(), future));
         askAtNanos = turn.nowNanos();
+    }
+
+    /** Returns whether a member has answered with this release in one of the latest two rounds. */
+    public boolean hasAnswered(NodeId member) {
+        return current.containsKey(member) || previous.containsKey(member);
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.jangada.node.thread.SignalledWorker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ public final class SnapshotWorker extends SignalledWorker {
      * A state to write, and the requests that wait for the snapshot. The callbacks run on this worker's thread.
      *
      * @param frozen see {@link StateSnapshot#isFrozen}
+     * @param report creates the event that passes the stored snapshot to the core
      * @param finished runs when the next job can begin
      */
     public record Job(
@@ -48,7 +50,7 @@ public final class SnapshotWorker extends SignalledWorker {
             MembershipAt membership,
             StateSnapshot state,
             boolean frozen,
-            long largeBefore,
+            Function<SnapshotMeta, Event> report,
             List<RequestFuture<SnapshotMeta>> requests,
             Runnable finished) {}
 
@@ -150,7 +152,7 @@ public final class SnapshotWorker extends SignalledWorker {
                 throw e;
             }
             // Even if close() fails, because the store may have deleted the snapshot that the core knows.
-            inbox.event(new Event.SnapshotTaken(taken, current.largeBefore()));
+            inbox.event(current.report().apply(taken));
             reported = taken;
             current.state().close();
             long nanos = System.nanoTime() - startNanos;

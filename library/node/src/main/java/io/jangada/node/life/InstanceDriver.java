@@ -92,7 +92,7 @@ public final class InstanceDriver implements Duty {
             neededIndex = -1;
             life.attached();
         }
-        if (hasLeader && life.isAt(InstanceState.CATCHING_UP)) {
+        if (hasLeader && life.isAt(InstanceState.CATCHING_UP) && !turn.raft().awaitsEpoch()) {
             catchUp(status, turn);
         }
         if (life.isAt(InstanceState.COMPARING) && verdict.hasPassed()) {

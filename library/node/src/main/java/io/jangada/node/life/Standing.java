@@ -185,12 +185,19 @@ public final class Standing {
         connections.setSilent(!life.may(May.SEND));
     }
 
+    private @Nullable String waitingFor() {
+        return rejection == null && raft.awaitsEpoch() && !status.raft().leader().isNone()
+                ? "the start of an epoch after the restore or recovery. If this lasts, check that all members run"
+                        + " release 0.8.0 or later, and that their clocks agree"
+                : life.waitingFor();
+    }
+
     /** Enforces the current state of the life cycle, and reports what the node waits for. */
     void update(long nowNanos) {
         enforce();
         UnreadableEntryException entry = rejection == null ? applier.unreadable() : null;
         String reason = entry == null
-                ? life.waitingFor()
+                ? waitingFor()
                 : "another member to send entry " + entry.index + ", which its disk cannot read. If no member has the"
                         + " entry or a later snapshot, restore a backup";
         boolean changed = !Objects.equals(reason, published);

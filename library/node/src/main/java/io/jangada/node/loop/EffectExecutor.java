@@ -3,6 +3,7 @@ package io.jangada.node.loop;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.core.event.Effects;
+import io.jangada.core.membership.Epochs;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.SnapshotMeta;
@@ -37,8 +38,8 @@ public final class EffectExecutor<R> {
     private final DeferredMessages deferred;
     private final long maxQueuedBytes;
 
-    /** The applied index of the core at the start. The applier reaches it without this class. */
-    private final long startIndex;
+    /** The applied index of the core at the start, or that of a snapshot which can include the jump to an epoch. */
+    private volatile long startIndex;
     /** The last index that has been passed to the applier. */
     private volatile long passedToApplier;
 
@@ -151,7 +152,7 @@ public final class EffectExecutor<R> {
                 read = requests.reads().takeReached(passedToApplier)) {
             applier.read(read, outbox);
         }
-        if (requests.changes().size() > 0) {
+        if (requests.changes().size() > 0 && !raft.awaitsEpoch()) {
             requests.changes()
                     .committed(raft.membershipAt(passedToApplier), passedToApplier, raft::termAt)
                     .forEach(change -> applier.read(change, outbox));
@@ -167,12 +168,16 @@ public final class EffectExecutor<R> {
     private void install(SnapshotMeta snapshot) {
         requests.proposals().coveredBySnapshot(snapshot);
         applier.install(snapshot, outbox);
+        startIndex = Epochs.isInEpoch(snapshot.index()) ? snapshot.index() : startIndex;
         passedToApplier = snapshot.index();
     }
 
     private void passToApplier(long toIndex) {
         List<Request.Propose<R>> proposals =
                 requests.proposals().takeCommitted(passedToApplier + 1, toIndex, raft::termAt);
+        if (raft.awaitsEpoch()) {
+            requests.proposals().ignoreCommittedTerm();
+        }
         applier.stages().committed(proposals);
         // If the state machine lags far behind, it reads the entries from the disk, so that they do not fill the
         // memory.

@@ -309,6 +309,11 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         committedTerm = term;
     }
 
+    /** An entry before the start of an epoch can have a higher term than commands that are committed after it. */
+    public void ignoreCommittedTerm() {
+        committedTerm = 0;
+    }
+
     /** Handles a snapshot that replaces entries. It does not show their commands or results. */
     public void coveredBySnapshot(SnapshotMeta snapshot) {
         commitTerm(snapshot.term());

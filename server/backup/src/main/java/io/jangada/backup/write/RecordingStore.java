@@ -2,6 +2,7 @@ package io.jangada.backup.write;
 
 import io.jangada.api.ForwardingStateMachine;
 import io.jangada.api.StateFile;
+import io.jangada.api.internal.WithoutEpochs;
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.kv.KeyValueStore;
@@ -20,7 +21,7 @@ import java.util.List;
 /**
  * The state machine of a member with an archive: its store, whose changes it also records. It does not close the store.
  */
-public final class RecordingStore extends ForwardingStateMachine<KvResponse> implements AutoCloseable {
+public final class RecordingStore extends ForwardingStateMachine<KvResponse> implements WithoutEpochs, AutoCloseable {
     final KeyValueStore store;
     final ChangeBuffer buffer;
     final Disk disk;

@@ -119,7 +119,8 @@ public final class Roster {
                 plan.operations().clockDriftPercent(),
                 promotionRounds,
                 incarnation,
-                plan.has(Activity.EARLY_START));
+                plan.has(Activity.EARLY_START),
+                true);
     }
 
     /** Returns whether a node has the number of the last release. It runs the current code anyway. */

@@ -1,0 +1,75 @@
+package io.jangada.node.restore;
+
+import io.jangada.core.RaftStatus;
+import io.jangada.core.event.Event;
+import io.jangada.core.membership.Epochs;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.compare.ReleaseSurvey;
+import io.jangada.node.duty.Duty;
+import io.jangada.node.duty.Turn;
+import io.jangada.node.request.RequestFuture;
+import io.jangada.node.time.GroupTime;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The duty of a leader whose log awaits an epoch: chooses its start, and appends it. It waits while a member of release
+ * 0.7.0 follows it, because that member would apply commands after the start.
+ */
+public final class EpochStart implements Duty {
+    private static final long LEAST_PAUSE_NANOS = 1_000_000;
+
+    private final Applier<?> applier;
+    private final Supplier<ReleaseSurvey> releases;
+    private final GroupTime time;
+    private @Nullable RequestFuture<Boolean> upgraded;
+    private long term;
+    private long ledSinceNanos;
+
+    public EpochStart(Applier<?> applier, Supplier<ReleaseSurvey> releases, GroupTime time) {
+        this.applier = applier;
+        this.releases = releases;
+        this.time = time;
+    }
+
+    @Override
+    public long run(Turn turn) {
+        RaftStatus status = turn.status();
+        if (!status.leads() || !turn.raft().awaitsEpoch() || applier.isWitness()) {
+            return NEVER;
+        }
+        long nowNanos = turn.nowNanos();
+        if (term != status.term()) {
+            term = status.term();
+            ledSinceNanos = nowNanos;
+            upgraded = null;
+        }
+        // The applier stops before a start that is in the log already.
+        if (applier.appliedIndex() >= status.lastIndex() && followersAreUpgraded(turn)) {
+            long millis = time.epochMillis(nowNanos);
+            // An odd number of clocks has one median, so a doubt ends when all voters have answered.
+            boolean inDoubt = time.uncertaintyMillis() > 0 && turn.members().voters().size() % 2 == 1;
+            long start = millis < 0 || inDoubt ? 0 : Epochs.start(status.lastIndex(), term, millis);
+            turn.step(start == 0 ? null : new Event.AppendEpoch(start));
+        }
+        long pauseNanos = LEAST_PAUSE_NANOS + (nowNanos - ledSinceNanos) / 4;
+        return nowNanos + Math.min(pauseNanos, turn.timing().heartbeatIntervalNanos());
+    }
+
+    private boolean followersAreUpgraded(Turn turn) {
+        RequestFuture<Boolean> answer = upgraded;
+        if (answer != null && answer.isDone() && answer.join()) {
+            return true;
+        } else if (answer == null || answer.isDone()) {
+            upgraded = new RequestFuture<>();
+            releases.get().request(upgraded, turn);
+            turn.changed();
+        }
+        // A lost member must not stop the majority.
+        return turn.nowNanos() - ledSinceNanos >= turn.electionNanos()
+                && turn.raft().progress(turn.nowNanos()).stream()
+                        .allMatch(peer -> releases.get().hasAnswered(peer.node())
+                                || peer.matchIndex() < turn.status().commitIndex()
+                                || peer.unheardForNanos() >= turn.electionNanos());
+    }
+}
