@@ -10,7 +10,9 @@ import io.jangada.coordination.client.ClientLoop;
 import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.client.GroupClient;
 import io.jangada.coordination.client.GroupLink;
+import io.jangada.coordination.client.NewGroupWait;
 import io.jangada.coordination.client.RemoteLink;
+import io.jangada.coordination.state.EpochCounters;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.coordination.state.StateLimits;
 import java.security.SecureRandom;
@@ -58,6 +60,7 @@ public final class Coordination implements AutoCloseable {
     private final boolean remote;
     private final Runnable closeParts;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile boolean watchesRestores;
 
     /** @param closeParts closes the link, the loop and the node */
     Coordination(
@@ -171,6 +174,30 @@ public final class Coordination implements AutoCloseable {
         return instance.query(new GroupRequest.GetClaims(prefix, StateLimits.ROWS)).rows().stream()
                 .map(ClaimInfo::of)
                 .toList();
+    }
+
+    /**
+     * Returns a lower bound of the time since the latest restore or recovery; empty if there was none, or after
+     * {@link #endWait}. A restore can lose an entry of {@link SharedMap#until}. So if such an entry is a lock, call
+     * this method once at the start. Call it again after you have taken the lock, and use the lock only if the time
+     * exceeds its lifetime.
+     */
+    public Optional<Duration> sinceRestore() {
+        if (!watchesRestores) {
+            instance.command(EpochCounters.protect(EpochCounters.SINCE_RESTORE));
+            watchesRestores = true;
+        }
+        long millis = new SharedCounter(instance, EpochCounters.SINCE_RESTORE).get();
+        return millis == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+    }
+
+    /**
+     * Lets a new, restored or recovered group grant locks at once. Call it only if all instances of the lost group have
+     * stopped, or a lock can have two holders. After a rollback, it ends only {@link #sinceRestore}.
+     */
+    public void endWait() {
+        instance.command(new GroupRequest.Add(EpochCounters.END, 1));
+        instance.command(NewGroupWait.END);
     }
 
     /** Returns the name of this instance in {@link #claims} and {@link Election#leader}. */

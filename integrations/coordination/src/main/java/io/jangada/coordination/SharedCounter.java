@@ -1,7 +1,9 @@
 package io.jangada.coordination;
 
+import io.jangada.coordination.state.EpochCounters;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,7 +37,8 @@ public final class SharedCounter {
 
     /**
      * Returns a thread-safe source of ids, which are unique among all instances while the counter only grows. It takes
-     * a block of ids with one request, so keep the source. The unused ids of a block are never handed out.
+     * a block of ids with one request, so keep the source. The unused ids of a block are never handed out. Ids also
+     * rise across restores and recoveries: they then need all 64 bits, and differ from the value of the counter.
      *
      * @param blockSize the number of ids in a block, at least 1
      */
@@ -46,12 +49,18 @@ public final class SharedCounter {
         return new LongSupplier() {
             private long last;
             private int rest;
+            private boolean isProtected;
 
             @Override
             public synchronized long getAsLong() {
-                if (rest == 0) {
-                    last = addAndGet(blockSize);
-                    rest = blockSize;
+                while (rest == 0) {
+                    if (!isProtected) {
+                        instance.command(EpochCounters.protect(name));
+                    }
+                    OptionalLong end = EpochCounters.lastId(instance.command(new GroupRequest.Add(name, blockSize)));
+                    isProtected = end.isPresent();
+                    last = end.orElse(0);
+                    rest = isProtected ? blockSize : 0;
                 }
                 rest--;
                 return last - rest;

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -148,22 +149,39 @@ final class RealGroupTest {
 
     /** The wait after a restore is the time to live, so it is short here, and no step needs a lease to last. */
     @Test
-    void tokensGrowAfterARestoreAndInANewGroupFromABackup() throws Exception {
+    void tokensAndIdsGrowAfterARollbackAndInNewGroupsFromOneBackup() throws Exception {
         Coordination member = start(member(1, 1, "old").timeToLive(Duration.ofSeconds(2)));
         member.counter("c").addAndGet(7);
         Path backup = backUp(member);
         List<Long> tokens = new ArrayList<>();
+        List<Long> ids = new ArrayList<>();
+        LongSupplier source = member.counter("ids").ids(1);
+        ids.add(source.getAsLong());
         member.counter("c").addAndGet(1);
         IntStream.range(0, 20).forEach(i -> tokens.add(takeAndRelease(member)));
+        rollBack(member, backup);
+        tokens.add(takeAndRelease(member));
+        ids.add(source.getAsLong());
+        assertThat(member.counter("c").get()).isEqualTo(7);
+        member.close();
+        for (String folder : List.of("second", "third")) {
+            Coordination again = start(member(1, 1, folder).node(node -> node.initialState(backup)));
+            Outcomes.until(() -> String.valueOf(again.status().problem()).contains("call endWait()"));
+            assertThat(again.lock("a").tryLock()).isFalse();
+            again.endWait();
+            tokens.add(takeAndRelease(again));
+            assertThat(again.status().problem()).isNull();
+            ids.add(again.counter("ids").ids(1_000).getAsLong());
+            again.close();
+        }
+        assertThat(tokens).isSorted().doesNotHaveDuplicates();
+        assertThat(ids).isSorted().doesNotHaveDuplicates().startsWith(1L, 2L);
+    }
+
+    private static void rollBack(Coordination member, Path backup) throws IOException {
         try (InputStream in = Files.newInputStream(backup)) {
             member.node().orElseThrow().restoreSnapshot(in, Duration.ofMinutes(1));
         }
-        tokens.add(takeAndRelease(member));
-        assertThat(member.counter("c").get()).isEqualTo(7);
-        member.close();
-        Coordination again = start(member(1, 1, "new").node(node -> node.initialState(backup)));
-        tokens.add(takeAndRelease(again));
-        assertThat(tokens).isSorted().doesNotHaveDuplicates();
     }
 
     @Test
@@ -208,7 +226,7 @@ final class RealGroupTest {
         next.map("m").owned().put("k", "v");
         assertThat(next.lock("a").tryLock()).isFalse();
         assertThat(old.isHeldByCurrentThread()).isTrue();
-        assertThat(next.status().problem()).contains("newGroupWait");
+        assertThat(next.status().problem()).contains("endWait()");
     }
 
     private CoordinationBuilder withDefaultWait(String data) {

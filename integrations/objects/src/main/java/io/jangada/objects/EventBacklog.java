@@ -1,5 +1,6 @@
 package io.jangada.objects;
 
+import io.jangada.objects.outcome.ObjectVersion;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -42,6 +43,10 @@ final class EventBacklog {
         for (byte each : event) {
             checksum += (long) each * each * each;
         }
+    }
+
+    void enterEpoch(long start, long logTimeMillis) {
+        lastId = ObjectVersion.numberInEpoch(Math.max(lastId, logTimeMillis * IDS_PER_MILLI), start);
     }
 
     private void put(long id, byte[] event) {

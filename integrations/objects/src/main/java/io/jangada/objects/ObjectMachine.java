@@ -235,6 +235,11 @@ final class ObjectMachine<S> implements StateMachine<byte[]> {
     }
 
     @Override
+    public void epochStarted(long index, long term, long start) {
+        events.enterEpoch(start, sessions.logTimeMillis());
+    }
+
+    @Override
     public void batchApplied(long index) {
         if (events.bytes() > 0) {
             onEvents.run();

@@ -25,9 +25,11 @@ import org.slf4j.LoggerFactory;
  * holder, so the entries end with a time and not with a lease.
  */
 final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
+    private final Coordination coordination;
     private final SharedMap locks;
     private final String instance;
     private final Duration gracePeriod;
+    private volatile boolean watchesRestores;
 
     /** The attempts and runs in progress. The lock of this object guards both fields. */
     private final Set<Held> running = new HashSet<>();
@@ -35,6 +37,7 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
     private boolean closed;
 
     ShedLockAdapter(Coordination coordination, Duration gracePeriod) {
+        this.coordination = coordination;
         this.gracePeriod = gracePeriod;
         this.locks = coordination.map("shedlock");
         this.instance = coordination.instanceName();
@@ -60,7 +63,12 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
         }
         boolean acquired = false;
         try {
-            acquired = lock.acquire();
+            if (!watchesRestores) {
+                // The group records rollbacks only after the first call.
+                var unused = coordination.sinceRestore();
+                watchesRestores = true;
+            }
+            acquired = lock.acquire() && lock.confirm();
             return acquired ? Optional.of(lock) : Optional.empty();
         } finally {
             if (!acquired) {
@@ -111,6 +119,28 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
 
         boolean isOver() {
             return !lockConfiguration.getLockAtMostUntil().isAfter(ClockProvider.now());
+        }
+
+        /** Keeps the new entry, unless a restore can have removed that of a run which is still in progress. */
+        boolean confirm() {
+            try {
+                Duration atMost = lockConfiguration.getLockAtMostFor();
+                Duration rest = atMost.minus(coordination.sinceRestore().orElse(atMost));
+                if (rest.isNegative() || rest.isZero()) {
+                    return true;
+                }
+                LoggerFactory.getLogger(Coordination.class)
+                        .info(
+                                "The job {} is skipped for {} more, because a run from before the restore can still"
+                                        + " hold its lock. Wait, or stop that run and call Coordination.endWait()",
+                                name,
+                                rest);
+                locks.compareAndSet(name, own, null);
+                return false;
+            } catch (RaftException e) {
+                locks.compareAndSetLater(name, own, null);
+                throw e;
+            }
         }
 
         boolean acquire() {

@@ -3,9 +3,15 @@ package io.jangada.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.RaftNode;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationExtension;
+import io.jangada.rig.Outcomes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of a {@code LockProvider}. The clock of ShedLock is moved, so no test waits for a time. */
 @Timeout(120)
@@ -44,6 +51,31 @@ final class ShedLockAdapterTest {
 
     private static LockConfiguration job(String name, Duration atLeast) {
         return new LockConfiguration(ClockProvider.now(), name, HOUR, atLeast);
+    }
+
+    @Test
+    void aLockThatABackupLacksGetsNoSecondHolder(@TempDir Path folder) throws IOException {
+        Path backup = folder.resolve("backup");
+        try (Coordination old = Coordination.builder().alone().start()) {
+            RaftNode<?> node = old.node().orElseThrow();
+            old.counter("any").addAndGet(1);
+            node.backup(backup);
+            LockProvider provider = providerOf(old);
+            assertThat(provider.lock(job("a", Duration.ZERO))).isPresent();
+            try (InputStream in = Files.newInputStream(backup)) {
+                Files.delete(node.rollBack(in, Duration.ofMinutes(1)));
+            }
+            assertThat(provider.lock(job("a", Duration.ZERO))).isEmpty();
+            Duration atMost = Duration.ofSeconds(1);
+            Outcomes.until(() -> provider.lock(new LockConfiguration(ClockProvider.now(), "b", atMost, Duration.ZERO))
+                    .isPresent());
+            old.endWait();
+            assertThat(provider.lock(job("a", Duration.ZERO))).isPresent();
+        }
+    }
+
+    private static LockProvider providerOf(Coordination coordination) {
+        return new ShedLockAdapter(coordination, HOUR);
     }
 
     @Test

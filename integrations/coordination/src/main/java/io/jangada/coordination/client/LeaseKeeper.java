@@ -120,8 +120,8 @@ final class LeaseKeeper {
                     current = lease;
                     renewLater(lease, sentNanos);
                     if (waitMillis > 0) {
-                        problem = "The group is new. It grants no locks for " + waitMillis + " ms, because holders of a"
-                                + " lost group can still be valid. Wait, or lower newGroupWait on the members";
+                        problem = "The group is new or restored. It grants no locks for " + waitMillis + " ms, because"
+                                + " earlier holders can still be valid. Wait, or stop them and call endWait()";
                         LOG.info(problem);
                         listener.unreachable();
                     }

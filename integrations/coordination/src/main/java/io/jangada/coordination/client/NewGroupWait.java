@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NewGroupWait {
     /** Records the end of the wait in a group that uses no locks. */
-    static final GroupRequest.Swap END = new GroupRequest.Swap(CoordinationState.WAITED, 0, 1);
+    public static final GroupRequest.Swap END = new GroupRequest.Swap(CoordinationState.WAITED, 0, 1);
 
     private final boolean followsLeases;
     private final long configuredMillis;
@@ -50,12 +50,14 @@ public final class NewGroupWait {
         }
         long recovery = state.count(CoordinationState.RECOVERED);
         if ((state.hasGranted() && recovery == 0) || state.count(END.counter()) != 0) {
-            return new GroupAnswer(restored ? GroupAnswer.Status.GONE : GroupAnswer.Status.DONE, 0, null, List.of());
+            GroupAnswer.Status status = restored ? GroupAnswer.Status.GONE : GroupAnswer.Status.DONE;
+            return new GroupAnswer(status, state.restoreWaitRestMillis(), null, List.of());
         }
         startNanos = startNanos == null || recovery != countedRecovery ? nowNanos : startNanos;
         countedRecovery = recovery;
         millis = Math.max(millis, followsLeases ? state.longestTimeToLiveMillis() : 0);
         long restMillis = Math.max(0, millis - (nowNanos - startNanos) / 1_000_000);
-        return new GroupAnswer(GroupAnswer.Status.WAITING, restMillis, null, List.of());
+        return new GroupAnswer(
+                GroupAnswer.Status.WAITING, Math.max(restMillis, state.restoreWaitRestMillis()), null, List.of());
     }
 }

@@ -40,6 +40,9 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
     private static final int SNAPSHOT_FORMAT = 0x4A434F31;
     private static final long TOKENS_PER_MILLI = 1_000;
 
+    /** The tokens that a lost group can have granted, if they were ahead of the time. */
+    private static final long LOST_TOKENS = 1_000_000_000;
+
     private record Owner(String instance, Countdown life) {}
 
     private final transient Wakeups wakeups = new Wakeups();
@@ -90,6 +93,11 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         return afterRestore == null ? 0 : afterRestore.totalMillis;
     }
 
+    /** Returns the rest of that wait, at least 1; 0 if there is none. */
+    public long restoreWaitRestMillis() {
+        return afterRestore == null ? 0 : Math.max(1, afterRestore.restMillis());
+    }
+
     public long replacedLeaseMillis() {
         return replacedLeaseMillis;
     }
@@ -114,8 +122,12 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
      * from the clocks of the members, and continues after a restore.
      */
     private long nextToken() {
-        lastToken = Math.max(lastToken + 1, logTimeMillis.getAsLong() * TOKENS_PER_MILLI);
+        lastToken = Math.max(lastToken + 1, timeAsToken());
         return lastToken;
+    }
+
+    private long timeAsToken() {
+        return logTimeMillis.getAsLong() * TOKENS_PER_MILLI;
     }
 
     @Override
@@ -203,8 +215,13 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
     }
 
     private GroupAnswer add(String counter, long delta) {
+        if (counter.equals(EpochCounters.END) && EpochCounters.end(counters) && afterRestore != null) {
+            afterRestore = null;
+            claims.resume();
+        }
         try {
-            return set(counter, Math.addExact(count(counter), delta));
+            GroupAnswer sum = set(counter, Math.addExact(count(counter), delta));
+            return sum.status() == Status.DONE ? EpochCounters.describe(sum, counter, counters) : sum;
         } catch (ArithmeticException e) {
             return GroupAnswer.rejected("Cannot add " + delta + " to the counter " + counter + ": it has the value "
                     + count(counter) + ", and the sum exceeds a long. Use another counter");
@@ -270,6 +287,7 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         long step = term == clockTerm ? Math.max(0, epochMillis - clockMillis) : 0;
         clockMillis = epochMillis;
         clockTerm = term;
+        EpochCounters.advance(counters, step);
         long wait = Timers.NEVER;
         for (long id : List.copyOf(owners.keySet())) {
             Countdown life = requireNonNull(owners.get(id)).life;
@@ -373,6 +391,7 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         for (int count = in.readInt(); count > 0; count--) {
             owners.put(in.readLong(), new Owner(in.readUTF(), Countdown.read(in)));
         }
+        Map<String, Long> replaced = new TreeMap<>(counters);
         counters.clear();
         for (int count = in.readInt(); count > 0; count--) {
             counters.put(in.readUTF(), in.readLong());
@@ -381,8 +400,9 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         claims.read(in);
         maps = newMaps();
         maps.read(in);
-        // Only a backup is restored at another index than its own.
+        // Only a backup or the start of an epoch is restored at another index than its own.
         if (takenAtIndex != snapshotIndex) {
+            EpochCounters.restored(counters, replaced, snapshotIndex);
             endAllLeases();
         }
         changes.reset(index);
@@ -396,6 +416,14 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         counters.remove(WAITED);
         counters.put(RECOVERED, entryIndex);
         endAllLeases();
+    }
+
+    @Override
+    public void epochStarted(long entryIndex, long term, long start) {
+        groupRecovered(entryIndex, term);
+        EpochCounters.started(counters, start);
+        long used = Math.max(lastToken, timeAsToken());
+        lastToken = used < start ? start : used + LOST_TOKENS;
     }
 
     /**

@@ -23,6 +23,10 @@ final class Countdown {
         this.restMillis = totalMillis;
     }
 
+    long restMillis() {
+        return restMillis;
+    }
+
     void restart() {
         restMillis = totalMillis;
         running = false;

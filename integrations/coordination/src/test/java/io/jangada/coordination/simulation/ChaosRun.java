@@ -73,7 +73,8 @@ public final class ChaosRun {
 
     /** Returns the violations of a seed. Tests of planted bugs call this in another class loader. */
     public static List<String> violations(long seed) {
-        return new ChaosRun(seed).run();
+        List<String> found = new ChaosRun(seed).run();
+        return found.isEmpty() ? new RestoreRun(seed).run() : found;
     }
 
     List<String> run() {

@@ -18,6 +18,8 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -66,11 +68,27 @@ final class CoordinationSimulationTest {
     }
 
     @Test
+    void noNumberReturnsAndNoLockHasTwoHoldersAcrossRestores() {
+        Set<String> events = new TreeSet<>();
+        for (long seed = 1; seed <= Seeds.count(8); seed++) {
+            RestoreRun run = new RestoreRun(seed);
+            assertThat(run.run()).as("seed %d", seed).isEmpty();
+            events.addAll(run.events);
+        }
+        if (!Seeds.isSample()) {
+            assertThat(events).contains("rollback", "recovery", "further restore");
+        }
+    }
+
+    @Test
     @Tag("long")
     void manyFreshSeeds() {
         long first = Long.getLong("sim.from", System.currentTimeMillis());
         LongStream.range(first, first + Long.getLong("sim.count", Seeds.count(3_000)))
-                .forEach(CoordinationSimulationTest::passed);
+                .forEach(seed -> {
+                    passed(seed);
+                    assertThat(new RestoreRun(seed).run()).as("-Dsim.from=%d", seed).isEmpty();
+                });
     }
 
     private static ChaosRun passed(long seed) {
@@ -278,7 +296,9 @@ final class CoordinationSimulationTest {
         Claim held = holdWithLongLease(group);
         group.network.isolate(NodeId.of(4));
         restore(group, backup);
-        assertThat(instances).allMatch(instance -> instance.client.figures().problem() == null);
+        assertThat(instances).allSatisfy(instance -> assertThat(
+                        instance.client.figures().problem())
+                .contains("new or restored"));
         assertLockMovesAfterItsLoss(group, held, instances.get(0));
     }
 

@@ -46,6 +46,8 @@ final class PlantedCoordinationBugsTest {
         A_RESTORE_FORGETS_REPLACED_LEASES("client/NewGroupWait", "state.replacedLeaseMillis()", "0", "holder"),
         NO_WAIT_IN_A_NEW_GROUP(
                 "client/LeaseKeeper", "admit(lease, waitMillis);", "admit(lease, 0);", "holder|token has not grown"),
+        A_ROLLBACK_LOWERS_IDS(
+                "state/EpochCounters", "|| replaced.containsKey(PROTECTED + name)", "", "id has not grown"),
         NO_GRACE_PERIOD("client/GroupClient", "claims.inUse(closing).findAny().isEmpty()", "true", "no grace period"),
         A_CLOSE_RELEASES_UNDER_A_HOLDER(
                 "client/GroupClient", "claim -> claim.isInUse(closing)", "claim -> false", "holder was not told"),

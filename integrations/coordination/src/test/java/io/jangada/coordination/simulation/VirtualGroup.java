@@ -2,6 +2,7 @@ package io.jangada.coordination.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.Observation;
 import io.jangada.api.StateComparison;
@@ -12,20 +13,32 @@ import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.session.SessionReply;
+import io.jangada.storage.ForcedMembership;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.PortableSnapshot;
+import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
+import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.sim.Scheduler;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.virtual.VirtualNetwork;
 import io.jangada.testkit.virtual.VirtualNode;
 import io.jangada.testkit.virtual.VirtualProcess;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -42,6 +55,7 @@ final class VirtualGroup {
     Duration newGroupWait = Duration.ZERO;
     private long lastOwner;
     private final Map<Integer, VirtualNode> nodes = new HashMap<>();
+    private final Map<Integer, SimDisk> disks = new HashMap<>();
     private final Map<Integer, Member> members = new TreeMap<>();
 
     VirtualGroup(long seed) {
@@ -67,7 +81,7 @@ final class VirtualGroup {
 
     /** Starts a member. If it has run before, its disk loses all that was not synced. */
     Member start(int number, VirtualProcess process) {
-        Member member = new Member(number, process, nodes.computeIfAbsent(number, key -> new VirtualNode(network)));
+        Member member = new Member(number, process, nodes.computeIfAbsent(number, this::newNode));
         members.put(number, member);
         return member;
     }
@@ -76,6 +90,57 @@ final class VirtualGroup {
     void lose() {
         members.values().forEach(member -> member.process.kill());
         nodes.clear();
+    }
+
+    private VirtualNode newNode(int number) {
+        SimDisk disk = new SimDisk("disk");
+        disks.put(number, disk);
+        return new VirtualNode(network, disk);
+    }
+
+    /** Kills all members, and gives them new disks with this backup. */
+    void startFrom(byte[] backup) {
+        lose();
+        Membership first = Membership.ofVoters(voters());
+        Membership identified =
+                new Membership(first.voters(), List.of(), List.of(), first.promotions(), first.info(), chance.next());
+        for (int number = 1; number <= SIZE; number++) {
+            nodes.put(number, newNode(number));
+            LogIdentity owner = new LogIdentity(new ClusterId(1), NodeId.of(number));
+            try (SegmentedLog log = SegmentedLog.open(requireNonNull(disks.get(number)), owner, logOptions());
+                    SnapshotFiles files = SnapshotFiles.open(log, SnapshotOptions.DEFAULT)) {
+                PortableSnapshot source = PortableSnapshot.open(new ByteArrayInputStream(backup));
+                source.storeIn(files, source.meta().index(), source.meta().term(), new MembershipAt(0, identified));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** Kills all members, and makes one of them the whole group. */
+    void keepOnly(int survivor) {
+        nodes.values().forEach(VirtualNode::kill);
+        SimDisk disk = requireNonNull(disks.get(survivor));
+        try {
+            ForcedMembership.Survivor log = ForcedMembership.describe(disk);
+            Membership before = requireNonNull(log.membership()).membership();
+            Membership alone = ForcedMembership.only(before, List.of(NodeId.of(survivor)));
+            ForcedMembership.append(disk, logOptions(), alone, log.nextTerm());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private LogOptions logOptions() {
+        return new LogOptions(64 << 10, 4 << 10, 0, chance::next, Runnable::run, 0);
+    }
+
+    private static Map<NodeId, MemberInfo> voters() {
+        Map<NodeId, MemberInfo> voters = new TreeMap<>();
+        for (int id = 1; id <= SIZE; id++) {
+            voters.put(NodeId.of(id), MemberInfo.at("member" + id + ":1"));
+        }
+        return voters;
     }
 
     /** One run of a node. */
@@ -90,12 +155,8 @@ final class VirtualGroup {
         private Member(int number, VirtualProcess process, VirtualNode machine) {
             this.number = number;
             this.process = process;
-            Map<NodeId, MemberInfo> voters = new TreeMap<>();
-            for (int id = 1; id <= SIZE; id++) {
-                voters.put(NodeId.of(id), MemberInfo.at("member" + id + ":1"));
-            }
             NodeConfig config = new NodeConfig(
-                    RaftConfig.of(NodeId.of(number), Membership.ofVoters(voters)),
+                    RaftConfig.of(NodeId.of(number), Membership.ofVoters(voters())),
                     GroupId.FIRST,
                     Duration.ofSeconds(5),
                     1_024,

@@ -18,6 +18,7 @@ public final class ObjectVersion implements StateSnapshot {
 
     static final ObjectVersion EMPTY = initial(TableSet.EMPTY, Map.of(), 1);
 
+    private static final long LOST_NUMBERS = 1_000_000_000;
     private static final long MAX_REPLY_BYTES = 32 << 20;
     private static final long REPLY_LIFE_MILLIS = 600_000;
 
@@ -26,6 +27,11 @@ public final class ObjectVersion implements StateSnapshot {
         Series plus(long atLeast, byte[] value) {
             long number = Math.max(last + 1, atLeast);
             return new Series(map.with(RowMap.keyOf(number), value), number);
+        }
+
+        /** Returns this series above the numbers that a lost group can have used after this time. */
+        Series inEpoch(long start, long timeMillis) {
+            return new Series(map, numberInEpoch(Math.max(last, timeMillis * NUMBERS_PER_MILLI), start));
         }
 
         Series minus(long number) {
@@ -114,6 +120,16 @@ public final class ObjectVersion implements StateSnapshot {
 
     ObjectVersion withRequests(Series changed) {
         return new ObjectVersion(head, changed, replies, events, aside, data);
+    }
+
+    /** Returns a number above those of a lost group. They follow the time, unless a clock has been ahead. */
+    public static long numberInEpoch(long used, long start) {
+        return used < start ? start : used + LOST_NUMBERS;
+    }
+
+    ObjectVersion inEpoch(long start, long logTimeMillis) {
+        return withRequests(requests.inEpoch(start, logTimeMillis))
+                .withEvents(events.inEpoch(start, head.timeMillis()));
     }
 
     ObjectVersion withEvents(Series changed) {

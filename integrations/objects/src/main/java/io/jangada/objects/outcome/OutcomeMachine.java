@@ -192,6 +192,11 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     }
 
     @Override
+    public void epochStarted(long index, long term, long start) {
+        version = version.inEpoch(start, sessions.logTimeMillis());
+    }
+
+    @Override
     public void batchApplied(long index) {
         sessions.batchApplied(index);
         observers.forEach(Observer::changed);

@@ -90,6 +90,14 @@ final class OutcomeMachineTest {
     }
 
     @Test
+    void eventIdsOfAnEpochAreAboveThoseOfALostGroupWhoseClockWasAhead() {
+        apply(outcome(FIRST, 1, 9_000, request(1, "2C1"), "1"));
+        machine.epochStarted(++index, 1, 5_000_000);
+        apply(outcome(new BatchOutcome.Id(1, 1), 2, 9_000, request(2, "2C2"), "2"));
+        assertThat(machine.version().events.last()).isGreaterThan(9_000_000 + 1_000_000_000);
+    }
+
+    @Test
     void outcomeAfterAnotherRunOfTheSameRequestsIsIgnored() {
         long first = request(1, "2C1");
         long second = request(2, "2C2");
