@@ -42,7 +42,11 @@ final class PlantedCoordinationBugsTest {
                 "return restMillis <= 0;",
                 "restMillis = totalMillis; return false;",
                 "waiter is not served"),
-        NO_WAIT_AFTER_A_RESTORE("state/CoordinationState", "claims.suspend();", "", "holder|token has not grown"),
+        NO_WAIT_AFTER_A_RESTORE(
+                "state/CoordinationState",
+                "afterRestore = new Countdown(longest);",
+                "claims.resume();",
+                "holder|token has not grown"),
         A_RESTORE_FORGETS_REPLACED_LEASES("client/NewGroupWait", "state.replacedLeaseMillis()", "0", "holder"),
         NO_WAIT_IN_A_NEW_GROUP(
                 "client/LeaseKeeper", "admit(lease, waitMillis);", "admit(lease, 0);", "holder|token has not grown"),
