@@ -28,10 +28,12 @@ import org.slf4j.LoggerFactory;
  * <p>ShedLock computes the ends from the clock of this machine. The entries have them in the time of the group.
  */
 final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
+    private final Coordination coordination;
     private final SharedMap locks;
     private final Supplier<Instant> groupTime;
     private final String instance;
     private final Duration gracePeriod;
+    private volatile boolean watchesRestores;
 
     /** The attempts and runs in progress. The lock of this object guards both fields. */
     private final Set<Held> running = new HashSet<>();
@@ -39,6 +41,7 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
     private volatile boolean closed;
 
     ShedLockAdapter(Coordination coordination, Supplier<Instant> groupTime, Duration gracePeriod) {
+        this.coordination = coordination;
         this.groupTime = groupTime;
         this.gracePeriod = gracePeriod;
         this.locks = coordination.map("shedlock");
@@ -64,7 +67,12 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
         }
         boolean acquired = false;
         try {
-            acquired = lock.acquire();
+            if (!watchesRestores) {
+                // The group records rollbacks only after the first call.
+                var unused = coordination.sinceRestore();
+                watchesRestores = true;
+            }
+            acquired = lock.acquire() && lock.confirm();
             return acquired ? Optional.of(lock) : Optional.empty();
         } finally {
             if (!acquired) {
@@ -138,6 +146,28 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
 
         boolean isOver() {
             return hasPassed(atMostUntil);
+        }
+
+        /** Keeps the new entry, unless a restore can have removed that of a run which is still in progress. */
+        boolean confirm() {
+            try {
+                Duration atMost = lockConfiguration.getLockAtMostFor();
+                Duration rest = atMost.minus(coordination.sinceRestore().orElse(atMost));
+                if (rest.isNegative() || rest.isZero()) {
+                    return true;
+                }
+                LoggerFactory.getLogger(Coordination.class)
+                        .info(
+                                "The job {} is skipped for {} more, because a run from before the restore can still"
+                                        + " hold its lock. Wait, or stop that run and call Coordination.endWait()",
+                                name,
+                                rest);
+                locks.compareAndSet(name, own, null);
+                return false;
+            } catch (RaftException e) {
+                locks.compareAndSetLater(name, own, null);
+                throw e;
+            }
         }
 
         boolean acquire() {

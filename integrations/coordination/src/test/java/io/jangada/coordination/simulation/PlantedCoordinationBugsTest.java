@@ -45,10 +45,15 @@ final class PlantedCoordinationBugsTest {
                 "waiter is not served"),
         // A grant during the restore also takes its token from the replaced state, so the members can diverge.
         NO_WAIT_AFTER_A_RESTORE(
-                "state/CoordinationState", "claims.suspend();", "", "holder|token has not grown|differ at index"),
+                "state/CoordinationState",
+                "afterRestore = new Countdown(longest);",
+                "claims.resume();",
+                "holder|token has not grown|differ at index"),
         A_RESTORE_FORGETS_REPLACED_LEASES("client/NewGroupWait", "state.replacedLeaseMillis()", "0", "holder"),
         NO_WAIT_IN_A_NEW_GROUP(
                 "client/LeaseKeeper", "admit(lease, waitMillis);", "admit(lease, 0);", "holder|token has not grown"),
+        A_ROLLBACK_LOWERS_IDS(
+                "state/EpochCounters", "|| replaced.containsKey(PROTECTED + name)", "", "id has not grown"),
         NO_GRACE_PERIOD("client/GroupClient", "claims.inUse(closing).findAny().isEmpty()", "true", "no grace period"),
         A_CLOSE_RELEASES_UNDER_A_HOLDER(
                 "client/GroupClient", "claim -> claim.isInUse(closing)", "claim -> false", "holder was not told"),

@@ -39,6 +39,9 @@ final class Leader extends ActiveRole {
     private final MembershipChanges changes;
     private final IdleCheck idle;
     private final WitnessCompaction witnesses;
+    /** The start of the epoch ends the term, so this holds for a whole leadership. */
+    private boolean awaitsEpoch;
+
     private long intervalNanos;
     private long heartbeatDeadlineNanos;
     private long maintenanceDeadlineNanos;
@@ -84,13 +87,14 @@ final class Leader extends ActiveRole {
 
     /** Returns whether this leader accepts changes, and may use its lease. */
     private boolean acceptsWork() {
-        return leaderIsLive() && !transfer.blocksWork();
+        return leaderIsLive() && !transfer.blocksWork() && !awaitsEpoch;
     }
 
     /** Only a member may acknowledge a command, because a skip asks only the members. */
     private boolean acceptsCommands() {
         return leaderIsLive()
                 && !transfer.holdsCommands()
+                && !awaitsEpoch
                 && context.membership().isMember(context.self());
     }
 
@@ -126,6 +130,7 @@ final class Leader extends ActiveRole {
         }
         // Earlier entries can be committed only together with one of this term (§5.4.2), and so can reads start (§8).
         proposals.append(Entry.noOp(context.log.lastIndex() + 1, context.term()));
+        awaitsEpoch = context.awaitsEpoch();
         changes.identifyGroup();
         transfer.leaveIfUnwanted();
         // The entry announces the leader, so the first heartbeat can wait.
@@ -322,6 +327,15 @@ final class Leader extends ActiveRole {
     public void onAppendTime(Event.AppendTime event) {
         if (acceptsCommands()) {
             proposals.appendTime(event.epochMillis());
+        }
+    }
+
+    @Override
+    public void onAppendEpoch(Event.AppendEpoch event) {
+        if (awaitsEpoch && !changes.isOpen()) {
+            proposals.append(Entry.epochNotice(context.log.lastIndex() + 1, context.term(), event.start()));
+            proposals.append(Entry.epochJump(context.log.lastIndex() + 1, context.term(), event.start()));
+            replicator.sendToAll(context.now(), context.out());
         }
     }
 

@@ -220,13 +220,20 @@ public final class Standing {
         return hasUnloggedWait ? loggedAtNanos + REMINDER_NANOS : otherwise;
     }
 
+    private @Nullable String waitingFor() {
+        return rejection == null && raft.awaitsEpoch() && !status.raft().leader().isNone()
+                ? "the start of an epoch after the restore or recovery. If this lasts, check that all members run"
+                        + " release 0.8.0 or later, and that their clocks agree"
+                : life.waitingFor();
+    }
+
     /** Enforces the current state of the life cycle, and reports what the node waits for. */
     void update(long nowNanos) {
         enforce();
         UnreadableEntryException entry = rejection == null ? applier.unreadable() : null;
         String founding = waitForFirstMembers();
         String reason = entry == null
-                ? founding == null ? life.waitingFor() : founding
+                ? founding == null ? waitingFor() : founding
                 : "another member to send entry " + entry.index + ", which its disk cannot read. If no member has the"
                         + " entry or a later snapshot, restore a backup";
         boolean changed = !Objects.equals(reason, published);
