@@ -103,6 +103,7 @@ final class RestoreRun {
             group.keepOnly(survivor);
             members.clear();
             members.add(start(survivor, 0));
+            group.routeAllTo(survivor);
             return "recovery";
         }
         group.startFrom(backups.get(chance.chance(0.6) ? 0 : chance.below(backups.size())));

@@ -131,6 +131,12 @@ final class VirtualGroup {
         }
     }
 
+    /** Lets remote clients reach only this member, as a real one prefers the address that answers. */
+    void routeAllTo(int number) {
+        Member only = member(number);
+        members.replaceAll((other, member) -> only);
+    }
+
     private LogOptions logOptions() {
         return new LogOptions(64 << 10, 4 << 10, 0, chance::next, Runnable::run, 0);
     }
