@@ -2,9 +2,9 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.StateMachineFactory;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;

@@ -1,7 +1,7 @@
 package io.jangada;
 
-import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
+import io.jangada.api.Protection;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Options;

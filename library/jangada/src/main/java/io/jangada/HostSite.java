@@ -1,7 +1,7 @@
 package io.jangada;
 
-import io.jangada.api.Protection;
 import io.jangada.api.GroupId;
+import io.jangada.api.Protection;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;

@@ -3,9 +3,9 @@ package io.jangada;
 import static io.jangada.api.internal.GroupScope.inGroup;
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;

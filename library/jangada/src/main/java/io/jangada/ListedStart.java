@@ -50,8 +50,8 @@ final class ListedStart {
         if (folder == null) {
             throw StoreSettings.missingFolder();
         } else if (folder.list().contains(FileNames.IDENTITY)) {
-            DamagedFolder stored =
-                    new DamagedFolder(folder, FolderIdentity.load(folder).owner().node());
+            DamagedFolder stored = new DamagedFolder(
+                    folder, FolderIdentity.load(folder).owner().node());
             if (stored.isBegun()) {
                 stored.setAside();
             } else {

@@ -2,10 +2,6 @@ package io.jangada;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
-import io.jangada.storage.disk.Disk;
-import io.jangada.storage.CorruptLogException;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.GroupErrors;
@@ -17,10 +13,14 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.bootstrap.InstanceSetup;
 import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.session.SessionStateMachine;
+import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.device.MemoryDisk;
+import io.jangada.storage.disk.Disk;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens the parts of a node and starts it. If a step fails, everything that was opened is closed. */
 final class NodeStart {

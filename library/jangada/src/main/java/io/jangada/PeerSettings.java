@@ -2,8 +2,8 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
+import io.jangada.api.Protection;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.AddressReader;

@@ -2,11 +2,11 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.HostStatus;
 import io.jangada.api.NodeStatus;
+import io.jangada.api.Protection;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateMachineFactory;

@@ -2,11 +2,11 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.Protection;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.Observation;
+import io.jangada.api.Protection;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.core.model.MembershipAt;

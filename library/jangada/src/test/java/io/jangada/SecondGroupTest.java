@@ -5,7 +5,6 @@ import static io.jangada.rig.Outcomes.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.rig.Outcomes;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
@@ -13,6 +12,7 @@ import io.jangada.api.error.NotLeaderException;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.rig.Outcomes;
 import io.jangada.rig.RealRig;
 import io.jangada.storage.NodeFolder;
 import io.jangada.transport.TcpTransport;

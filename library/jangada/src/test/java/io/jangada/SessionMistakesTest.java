@@ -126,7 +126,8 @@ class SessionMistakesTest {
         Path withoutSessions = Files.createFile(nodes.path("n1/NO_SESSIONS"));
         RaftNode<String> old = nodes.restart(new Text());
         old.propose(bytes("plain")).join();
-        long id = old.proposeForPosition(SessionCommand.open(0)).join().position().index();
+        long id =
+                old.proposeForPosition(SessionCommand.open(0)).join().position().index();
         old.propose(SessionCommand.of(id, 1, 0, 0, bytes("a"))).join();
         Files.delete(withoutSessions);
 
@@ -223,7 +224,8 @@ class SessionMistakesTest {
         };
         long startMillis = System.currentTimeMillis();
 
-        try (Session<String> session = Session.open(node, SessionOptions.DEFAULT, wrong).join()) {
+        try (Session<String> session =
+                Session.open(node, SessionOptions.DEFAULT, wrong).join()) {
             assertThat(node.read(sessions::logTimeMillis).join()).isBetween(startMillis, System.currentTimeMillis());
             assertThat(session.submit(bytes("a")).join()).isEqualTo("a");
         }

@@ -2,12 +2,12 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.core.message.FoundingReport.Finding;
-import io.jangada.core.message.FoundingReport;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.membership.GroupRelation;
+import io.jangada.core.message.FoundingReport;
+import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;

@@ -109,14 +109,15 @@ final class FoundingChecks {
 
     private void checkAdmissions(OperatedMachine leader, Membership before, Membership now) {
         if (!leader.hasCredential && !now.equals(before)) {
-            now.info().forEach((node, info) -> world.report(
-                    before.isMember(node)
-                            || leader.named.contains(info.address())
-                            || before.info().values().stream()
-                                    .map(MemberInfo::address)
-                                    .anyMatch(info.address()::equals),
-                    "NoStranger",
-                    leader + " admits " + info.address() + ", which it does not list"));
+            now.info()
+                    .forEach((node, info) -> world.report(
+                            before.isMember(node)
+                                    || leader.named.contains(info.address())
+                                    || before.info().values().stream()
+                                            .map(MemberInfo::address)
+                                            .anyMatch(info.address()::equals),
+                            "NoStranger",
+                            leader + " admits " + info.address() + ", which it does not list"));
         }
     }
 }

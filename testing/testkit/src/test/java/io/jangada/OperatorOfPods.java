@@ -49,7 +49,8 @@ final class OperatorOfPods {
         try {
             operate();
         } catch (SafetyViolation e) {
-            boolean isStall = e.promise().equals("Healing") || String.valueOf(e.getMessage()).contains("not all of");
+            boolean isStall = e.promise().equals("Healing")
+                    || String.valueOf(e.getMessage()).contains("not all of");
             if (!isStall || !waitsForSuspect()) {
                 throw e;
             }
@@ -487,9 +488,7 @@ final class OperatorOfPods {
             RaftStatus from = lost.get(0).status().raft();
             NodeId to = lost.get(1).status().raft().self();
             requireNonNull(lost.get(0).transport)
-                    .send(
-                            GroupId.FIRST,
-                            new VoteResponse(from.self(), to, from.term() + (1L << 52), false));
+                    .send(GroupId.FIRST, new VoteResponse(from.self(), to, from.term() + (1L << 52), false));
             group.pass(1_500);
         }
         for (int left = transfers; left > 0; left--) {

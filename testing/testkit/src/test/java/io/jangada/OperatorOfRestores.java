@@ -161,8 +161,7 @@ final class OperatorOfRestores {
     private OperatedMachine fallBehind() {
         OperatedMachine survivor = random.pick(members);
         survivor.kill();
-        world.requireService(
-                members.stream().filter(other -> other != survivor).toList(), "HealthyGroupServes");
+        world.requireService(members.stream().filter(other -> other != survivor).toList(), "HealthyGroupServes");
         return survivor;
     }
 

@@ -1,12 +1,11 @@
 package io.jangada.admin;
 
-import java.util.List;
-import io.jangada.transport.tls.Port;
-import io.jangada.api.Protection;
 import io.jangada.admin.AdminWire.Reply;
 import io.jangada.admin.AdminWire.Request;
+import io.jangada.api.Protection;
 import io.jangada.api.internal.SafeText;
 import io.jangada.transport.address.HostAndPort;
+import io.jangada.transport.tls.Port;
 import io.jangada.transport.tls.TlsFailure;
 import io.jangada.transport.tls.TlsSetup;
 import java.io.BufferedInputStream;
@@ -18,6 +17,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Sends single calls to servers. Each failure is an {@link AdminException} that names the endpoint. */
@@ -81,8 +81,8 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsSetup tls, Protecti
                 throw new AdminException(step + cause + remedy, passes);
             }
             throw new AdminException(
-                    step + failure.explain("the caller") + ". Check the secrets, or the certificates and authorities, of"
-                            + " both sides",
+                    step + failure.explain("the caller")
+                            + ". Check the secrets, or the certificates and authorities, of" + " both sides",
                     false);
         }
     }

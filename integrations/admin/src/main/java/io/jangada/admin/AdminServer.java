@@ -2,21 +2,18 @@ package io.jangada.admin;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Optional;
-import javax.security.auth.x500.X500Principal;
-import java.util.List;
-import io.jangada.transport.tls.Port;
-import io.jangada.api.ProtectedBuilder;
-import io.jangada.api.Protection;
 import io.jangada.RaftHost;
 import io.jangada.admin.AdminWire.Reply;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.api.GroupId;
+import io.jangada.api.ProtectedBuilder;
+import io.jangada.api.Protection;
 import io.jangada.api.RaftNode;
 import io.jangada.api.internal.FullHeap;
 import io.jangada.api.internal.SafeText;
 import io.jangada.transport.tls.CertificateName;
 import io.jangada.transport.tls.CertificateText;
+import io.jangada.transport.tls.Port;
 import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.tls.TlsSetup;
 import java.io.IOException;
@@ -25,10 +22,13 @@ import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * AdminServer admin = AdminServer.forHost(host).start("127.0.0.1:7200");
  * }</pre>
  *
- * <p>A caller can read and delete all data. It must prove the {@linkplain ProtectedBuilder#secret secret} of the host or
- * node, unless the builder gets other settings. Thread-safe.
+ * <p>A caller can read and delete all data. It must prove the {@linkplain ProtectedBuilder#secret secret} of the host
+ * or node, unless the builder gets other settings. Thread-safe.
  */
 public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
@@ -220,8 +220,9 @@ public final class AdminServer implements AutoCloseable {
             InetSocketAddress listen = AdminWire.address(address);
             Protection protection = checkedProtection(files != null);
             if (files != null && protection.acceptsPlainText()) {
-                throw new IllegalStateException("Cannot combine acceptPlainText() with tls() on an admin port. Remove it,"
-                        + " and give the callers their certificates");
+                throw new IllegalStateException(
+                        "Cannot combine acceptPlainText() with tls() on an admin port. Remove it,"
+                                + " and give the callers their certificates");
             }
             TlsSetup credentials = files == null
                     ? Port.ADMIN.open(protection, true, List.of(listen))

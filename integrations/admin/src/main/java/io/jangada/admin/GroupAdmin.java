@@ -2,12 +2,12 @@ package io.jangada.admin;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.Protection;
 import io.jangada.admin.AdminWire.Action;
 import io.jangada.admin.AdminWire.Guard;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.admin.AdminWire.Step;
 import io.jangada.api.GroupId;
+import io.jangada.api.Protection;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.SafeText;
@@ -215,7 +215,8 @@ public final class GroupAdmin {
 
     /** Writes a backup with every acknowledged command to a new file, which is verified and durable. */
     public void download(GroupId group, Path file) {
-        download(Request.of(Action.DOWNLOAD, group), file, survey -> survey.holders().get(0));
+        download(Request.of(Action.DOWNLOAD, group), file, survey -> survey.holders()
+                .get(0));
     }
 
     /**

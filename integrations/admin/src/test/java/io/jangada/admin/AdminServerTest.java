@@ -3,11 +3,11 @@ package io.jangada.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.api.Protection;
 import io.jangada.Jangada;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
+import io.jangada.api.Protection;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MembershipAt;
@@ -86,7 +86,8 @@ final class AdminServerTest {
                         })
                         .start("127.0.0.1:0")) {
             AdminWire.Request members = AdminWire.Request.of(AdminWire.Action.MEMBERS, GroupId.FIRST);
-            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT).call(endpoint(server), members))
+            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT)
+                            .call(endpoint(server), members))
                     .hasMessageContaining("is in progress");
         }
     }

@@ -4,11 +4,11 @@ import static io.jangada.admin.AdminHosts.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.api.Protection;
 import io.jangada.RaftHost;
 import io.jangada.admin.AdminWire.Action;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.api.GroupId;
+import io.jangada.api.Protection;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.RaftException;
@@ -173,7 +173,8 @@ final class GroupAdminTest {
             long before = admin.members(GROUP).index();
             admin.move(move(1, 2));
             AdminWire.Request late = AdminWire.Request.of(AdminWire.Action.DELETE, GROUP, List.of(), before);
-            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT).call(hosts.endpoints.get(1), late))
+            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT)
+                            .call(hosts.endpoints.get(1), late))
                     .hasMessageContaining("its replica stays");
             hosts.latestHost(2).node(GROUP).orElseThrow().close();
             assertThatThrownBy(() -> admin.planEvacuation(NodeId.of(2))).hasMessageContaining("no running replica");
@@ -224,7 +225,10 @@ final class GroupAdminTest {
             hosts.count(GROUP);
             MembershipAt members = admin.members(GROUP);
             GroupSurvey paused = GroupSurvey.take(
-                    new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT), hosts.endpoints, GROUP, AdminWire.Guard.NONE);
+                    new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT),
+                    hosts.endpoints,
+                    GROUP,
+                    AdminWire.Guard.NONE);
             admin.remove(GROUP);
             admin.create(GROUP, ids(2), AdminHosts.stateOf(40));
             assertThatThrownBy(() -> paused.prepare(NodeId.of(2), members)).hasMessageContaining("its replica stays");

@@ -2,9 +2,9 @@ package io.jangada.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
+import io.jangada.api.Protection;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
@@ -29,8 +29,8 @@ final class MovePlanTest {
         SortedMap<NodeId, HostReport> hosts = new TreeMap<>();
         Stream.of(host(1, 0, 6), host(2, 0, 0), host(3, 250, 0), host(4, 5_000, 0))
                 .forEach(host -> hosts.put(host.id(), host));
-        return new MovePlan(
-                new GroupSurvey(new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT), new GroupId(0), hosts, List.of()));
+        return new MovePlan(new GroupSurvey(
+                new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT), new GroupId(0), hosts, List.of()));
     }
 
     @Test

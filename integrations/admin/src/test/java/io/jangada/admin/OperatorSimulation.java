@@ -4,9 +4,9 @@ import static io.jangada.admin.SimulatedHost.GROUP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.Protection;
 import io.jangada.RaftHost;
 import io.jangada.admin.SimulatedBackups.Deed;
+import io.jangada.api.Protection;
 import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -308,7 +308,9 @@ final class OperatorSimulation {
                 || (isOwn && hosts.stream().anyMatch(host -> members.isMember(host.id) && host.hasOrigin()));
         boolean leaderHasOrigin = hosts.stream()
                 .anyMatch(host -> host.hasOrigin()
-                        && host.node().filter(node -> node.status().raft().leads()).isPresent());
+                        && host.node()
+                                .filter(node -> node.status().raft().leads())
+                                .isPresent());
         target = isOwn ? state : null;
         beforeRollback = history;
         failure = "";
@@ -326,7 +328,9 @@ final class OperatorSimulation {
         String before = history;
         await("the group accepts a command", () -> !history.equals(before));
         requireService();
-        assertThat(rolledBack || faults || !isKnown).as("a rollback without faults succeeds").isTrue();
+        assertThat(rolledBack || faults || !isKnown)
+                .as("a rollback without faults succeeds")
+                .isTrue();
         checkRollback(outcome);
         if (rolledBack) {
             boolean askedOthers = !files.taken.contains(file) && !leaderHasOrigin;
@@ -339,7 +343,9 @@ final class OperatorSimulation {
     /** @param error the message of a failed rollback, or "" */
     private void checkRollback(String error) {
         boolean hadEffect = !replaced.isEmpty();
-        assertThat(!rolledBack || hadEffect).as("a confirmed rollback has an effect").isTrue();
+        assertThat(!rolledBack || hadEffect)
+                .as("a confirmed rollback has an effect")
+                .isTrue();
         if (hadEffect) {
             assertThat(files.replacedStates())
                     .as("the saved state, against the acknowledged commands %s", replaced)
@@ -347,7 +353,9 @@ final class OperatorSimulation {
         }
         if (error.contains("is unchanged") || error.contains("Retry on node") || error.contains("No leader is known")) {
             assertThat(hadEffect).as("the effect of a rejected rollback").isFalse();
-            assertThat(files.replacedStates()).as("the files of a rejected rollback").isEmpty();
+            assertThat(files.replacedStates())
+                    .as("the files of a rejected rollback")
+                    .isEmpty();
         }
     }
 

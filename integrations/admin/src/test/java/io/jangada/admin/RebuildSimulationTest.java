@@ -6,8 +6,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.api.Protection;
 import io.jangada.api.NodeStatus;
+import io.jangada.api.Protection;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -109,7 +109,8 @@ final class RebuildSimulationTest {
         SimulatedHost wrong = all.get(time.random.nextInt(2));
         time.sleepUntil(wrong.node().orElseThrow().propose("b".getBytes(UTF_8))::isDone);
         wrong.store.history += "wrong";
-        all.subList(0, 2).forEach(host -> time.sleepUntil(host.node().orElseThrow().takeSnapshot()::isDone));
+        all.subList(0, 2)
+                .forEach(host -> time.sleepUntil(host.node().orElseThrow().takeSnapshot()::isDone));
         if (time.random.nextBoolean()) {
             admin.transferLeadership(GROUP, NodeId.of(1 + time.random.nextInt(2)));
         }
@@ -235,7 +236,10 @@ final class RebuildSimulationTest {
             Map<NodeId, HostReport> stuck = Map.of(
                     first, reports.get(0), second, new HostReport("", second, "", null, false, 0, List.of(joining)));
             GroupSurvey survey = new GroupSurvey(
-                    new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT), GROUP, new TreeMap<>(stuck), List.of());
+                    new AdminCalls(AdminEnvironment.SYSTEM, null, Protection.DEFAULT),
+                    GROUP,
+                    new TreeMap<>(stuck),
+                    List.of());
             assertThat(ReplicaCheck.problems(survey, GROUP::equals).toString())
                     .contains("Member 2 of group 7 is JOINING");
         }

@@ -69,10 +69,14 @@ final class SimulatedBackups implements AutoCloseable {
         time.note(deed + " at host " + host.id + " has " + content);
         time.deeds.add(deed);
         if (deed != Deed.RESCUE_STATE) {
-            assertThat(content).as("a backup, against the acknowledged commands").startsWith(before);
+            assertThat(content)
+                    .as("a backup, against the acknowledged commands")
+                    .startsWith(before);
             taken.add(file);
         } else if (host.node().filter(node::equals).isPresent()) {
-            assertThat(content).as("a rescued state, against the applied commands").startsWith(before);
+            assertThat(content)
+                    .as("a rescued state, against the applied commands")
+                    .startsWith(before);
         }
     }
 

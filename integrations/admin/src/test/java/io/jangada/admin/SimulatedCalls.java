@@ -1,7 +1,6 @@
 package io.jangada.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import io.jangada.RaftHost;
 import io.jangada.admin.AdminWire.Action;

@@ -2,11 +2,11 @@ package io.jangada.coordination;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.ProtectedBuilder;
-import io.jangada.api.Protection;
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.MemberList;
+import io.jangada.api.ProtectedBuilder;
+import io.jangada.api.Protection;
 import io.jangada.api.RaftNode;
 import io.jangada.api.Witness;
 import io.jangada.coordination.client.ClientLoop;

@@ -56,8 +56,8 @@ public final class SharedMap {
     }
 
     /**
-     * Returns a view of this map whose writes create entries that end at a time of {@link Coordination#now}. A
-     * later write of the key replaces that lifetime by its own.
+     * Returns a view of this map whose writes create entries that end at a time of {@link Coordination#now}. A later
+     * write of the key replaces that lifetime by its own.
      */
     public SharedMap until(Instant end) {
         Duration since1970 = Duration.between(Instant.EPOCH, requireNonNull(end, "end"));

@@ -6,9 +6,9 @@ import java.util.Random;
 /** The time, random numbers and events of one {@link Command}. Valid only during its call. */
 public interface CommandContext {
     /**
-     * Returns the time of this command, in whole milliseconds. It is the {@linkplain
-     * io.jangada.api.RaftNode#groupTime time of the majority}. It decreases only after a restore, or in the
-     * transactional mode if most clocks are set back by over a minute.
+     * Returns the time of this command, in whole milliseconds. It is the {@linkplain io.jangada.api.RaftNode#groupTime
+     * time of the majority}. It decreases only after a restore, or in the transactional mode if most clocks are set
+     * back by over a minute.
      */
     Instant now();
 

@@ -26,7 +26,8 @@ record ClientContext(
 
     /** Closes the connections and ends the thread. Called by another thread. */
     void close(ServerLinks links) {
-        network.orFailure(CompletableFuture.runAsync(links::close, this::execute)).join();
+        network.orFailure(CompletableFuture.runAsync(links::close, this::execute))
+                .join();
         network.close();
     }
 

@@ -1,6 +1,5 @@
 package io.jangada.remote;
 
-import io.netty.handler.ssl.NotSslRecordException;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameReader;
 import io.jangada.remote.wire.FrameWriter;
@@ -10,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.ProtocolException;
@@ -156,8 +156,9 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     public final void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent failed && failed.cause() instanceof NotSslRecordException) {
             onPlainText();
-            end("it does not use TLS. Give both sides the secret or certificates, or call acceptPlainText() on this side"
-                    + " until they have them");
+            end(
+                    "it does not use TLS. Give both sides the secret or certificates, or call acceptPlainText() on this side"
+                            + " until they have them");
         } else if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
             SSLSession session =
                     context.pipeline().get(SslHandler.class).engine().getSession();

@@ -1,10 +1,9 @@
 package io.jangada.remote;
 
-import io.jangada.transport.tls.TlsDetection;
-import io.jangada.transport.tls.PlainTextDetection;
-import java.net.InetSocketAddress;
 import io.jangada.api.internal.FullHeap;
 import io.jangada.transport.netty.NettyLoops;
+import io.jangada.transport.tls.PlainTextDetection;
+import io.jangada.transport.tls.TlsDetection;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -14,6 +13,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -2,9 +2,8 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
-import java.net.InetSocketAddress;
-import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.GroupId;
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
@@ -23,6 +22,7 @@ import io.jangada.session.SessionOptions;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -386,7 +386,8 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         }
 
         private ClientContext newContext(boolean forHosts) throws IOException {
-            List<InetSocketAddress> servers = addresses.stream().map(RemoteArguments::address).toList();
+            List<InetSocketAddress> servers =
+                    addresses.stream().map(RemoteArguments::address).toList();
             TlsHandlers handlers = TlsHandlers.open(tls, checkedProtection(tls != null), false, servers);
             Network network = new Network("jangada-remote-client", 1, handlers);
             EventLoop loop = network.threads.next();

@@ -2,10 +2,9 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.List;
+import io.jangada.api.GroupId;
 import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.Protection;
-import io.jangada.api.GroupId;
 import io.jangada.api.Queryable;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
@@ -24,6 +23,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
@@ -315,13 +315,17 @@ public final class RemoteServer implements AutoCloseable {
                             new NodeRequests<>(only.node, only.codec, queries, limits.maxMessageBytes()));
                 }
                 NetworkSource networks = () -> new Network(
-                        "jangada-remote-server", threads, TlsHandlers.open(credentials, protection, true, List.of(listen)));
+                        "jangada-remote-server",
+                        threads,
+                        TlsHandlers.open(credentials, protection, true, List.of(listen)));
                 server = new RemoteServer(networks, context, listen);
             } catch (Throwable e) {
                 context.services.close();
                 throw e;
             }
-            if (tls != null && !tls.verifiesClients && !server.address.getAddress().isLoopbackAddress()) {
+            if (tls != null
+                    && !tls.verifiesClients
+                    && !server.address.getAddress().isLoopbackAddress()) {
                 LOG.warn("Anyone who reaches {} can send commands. Use RemoteTls.mutual to verify clients", address);
             }
             return server;

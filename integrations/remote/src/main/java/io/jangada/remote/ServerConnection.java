@@ -184,7 +184,9 @@ final class ServerConnection extends Connection {
         return reply -> {
             try {
                 long replyBytes = MemoryBudget.costOf(
-                        reply instanceof FrameBody.Result result ? result.payload().bytes().length : 0);
+                        reply instanceof FrameBody.Result result
+                                ? result.payload().bytes().length
+                                : 0);
                 if (memory.exchange(group, requestBytes, replyBytes)) {
                     replies.add(new Reply(request, reply, replyBytes));
                 } else {

@@ -2,16 +2,16 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import io.jangada.transport.tls.Port;
 import io.jangada.api.Protection;
 import io.jangada.transport.tls.GuardedSslHandler;
+import io.jangada.transport.tls.Port;
 import io.jangada.transport.tls.TlsSetup;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the TLS handlers of one client or server from its current credentials. Thread-safe. */
 final class TlsHandlers implements AutoCloseable {
@@ -60,7 +60,9 @@ final class TlsHandlers implements AutoCloseable {
     /** Returns why the other side is not accepted, if it was revoked after the handshake. Otherwise returns null. */
     @Nullable
     String revocationOf(SslHandler handler) {
-        return handler.handshakeFuture().isSuccess() ? setup.revocationOf(handler.engine().getSession()) : null;
+        return handler.handshakeFuture().isSuccess()
+                ? setup.revocationOf(handler.engine().getSession())
+                : null;
     }
 
     @Override

@@ -45,7 +45,8 @@ class CommandCountsTest {
         CallsInProgress open = new CallsInProgress(network, loop);
         ClientContext context =
                 new ClientContext(network, counted, completions, open, "default", false, PATIENT, 1_000);
-        ServerLinks links = new ServerLinks(context, List.of(address(group.serve(group.serverOf(1).insecure()))));
+        ServerLinks links = new ServerLinks(
+                context, List.of(address(group.serve(group.serverOf(1).insecure()))));
         Router router = new Router(context, links, GroupId.FIRST);
         loop.execute(router::start);
         loop.execute(links::start);

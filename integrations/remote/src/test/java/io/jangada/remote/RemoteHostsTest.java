@@ -335,7 +335,9 @@ class RemoteHostsTest {
 
     @Test
     void framesOfTheOtherVersionAndRequestsWithoutAGroupEndTheConnection() throws Exception {
-        assertThat(group.own(new RawClient(group.serve(group.serverOf(1).insecure()))).greet().ask(new FrameBody.Select(SEVEN)))
+        assertThat(group.own(new RawClient(group.serve(group.serverOf(1).insecure())))
+                        .greet()
+                        .ask(new FrameBody.Select(SEVEN)))
                 .isNull();
         RawClient client = group.own(new RawClient(host().address()));
         assertThat(client.ask(new FrameBody.Hello(1, 9, "default"))).asString().contains("version=3");

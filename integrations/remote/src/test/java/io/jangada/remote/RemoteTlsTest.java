@@ -83,7 +83,8 @@ class RemoteTlsTest {
                 .hasMessageContaining("none of the trusted authorities");
         assertThatThrownBy(() -> propose(serve(tls(TRUSTED, "another", false)), client))
                 .hasMessageContaining("subject alternative names");
-        assertThatThrownBy(() -> propose(group.serve(group.serverOf(1).insecure()), client)).hasMessageContaining("TLS");
+        assertThatThrownBy(() -> propose(group.serve(group.serverOf(1).insecure()), client))
+                .hasMessageContaining("TLS");
         assertThat(propose(serve(tls(TRUSTED, "127.0.0.1", false)), client)).isEqualTo("1");
     }
 

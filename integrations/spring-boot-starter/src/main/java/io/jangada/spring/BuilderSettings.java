@@ -1,10 +1,10 @@
 package io.jangada.spring;
 
-import io.jangada.api.ProtectedBuilder;
 import io.jangada.HostBuilder;
 import io.jangada.Jangada;
 import io.jangada.MemberList;
 import io.jangada.api.ClusterId;
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.Witness;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;

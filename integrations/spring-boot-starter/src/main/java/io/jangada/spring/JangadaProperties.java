@@ -15,7 +15,8 @@ import org.springframework.util.unit.DataSize;
  * @param members Address (host:port) of each initial member by its identity, including this node.
  * @param directory Folder for the log and the snapshots of this node. Required.
  * @param listen Address (host:port) to listen on, if it differs from the one in jangada.members.
- * @param secret File with the secret that members, clients and administrators prove. Required beyond loopback addresses.
+ * @param secret File with the secret that members, clients and administrators prove. Required beyond loopback
+ *     addresses.
  * @param insecure Whether to use plain text and check no caller, instead of a secret or TLS.
  * @param acceptPlainText Whether to accept plain text too, while a running group gets a secret or TLS.
  * @param cluster Identity of the cluster, the same on all nodes.

@@ -64,7 +64,9 @@ record UnusedProperties(Binder binder, BeanFactory beans) {
             refuse(own, ALONE + "=true makes this instance its own group. In production, remove " + ALONE);
         } else if (own.contains(CONNECT_TO) && !unread.contains(GroupProperties.MEMBERS)) {
             refuse(
-                    unread.stream().filter(name -> !name.matches(".*[.](secret|insecure|accept-plain-text)")).toList(),
+                    unread.stream()
+                            .filter(name -> !name.matches(".*[.](secret|insecure|accept-plain-text)"))
+                            .toList(),
                     CONNECT_TO + " makes this instance a remote client. On a member, remove " + CONNECT_TO);
         }
     }

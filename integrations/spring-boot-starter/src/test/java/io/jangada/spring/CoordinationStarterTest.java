@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.transport.Secrets;
 import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationExtension;
@@ -13,6 +12,7 @@ import io.jangada.coordination.FencedLock;
 import io.jangada.ports.FreePorts;
 import io.jangada.ports.TestCertificate;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.Secrets;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;

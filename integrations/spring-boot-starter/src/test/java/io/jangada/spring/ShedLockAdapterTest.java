@@ -75,7 +75,7 @@ final class ShedLockAdapterTest {
     }
 
     private static LockProvider providerOf(Coordination coordination) {
-        return new ShedLockAdapter(coordination, HOUR);
+        return new ShedLockAdapter(coordination, coordination::now, HOUR);
     }
 
     @Test

@@ -462,8 +462,8 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
      * clock changes nothing. It can decrease by a small correction, or if most clocks are set back.
      *
      * <p>The future is usually complete at once. This node first asks the voters if it has not done that in the last
-     * minute, or if its clock has jumped. If too few answer within the request timeout, the future fails with a {@link
-     * io.jangada.api.error.ReadTimeoutException}.
+     * minute, or if its clock has jumped. If too few answer within the request timeout, the future fails with a
+     * {@link io.jangada.api.error.ReadTimeoutException}.
      *
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */

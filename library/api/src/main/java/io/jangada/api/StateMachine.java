@@ -119,8 +119,8 @@ public interface StateMachine<R extends @Nullable Object> {
      * ids in the state here. The default calls {@link #groupRecovered}. All nodes make this call between the same
      * commands. They then restore a snapshot of the state at the index {@code start}.
      *
-     * @param start a number above all indexes and terms of the lost group, and below those of all later commands. It
-     *     is the time of the majority in microseconds since 1970, unless the log is ahead of that time
+     * @param start a number above all indexes and terms of the lost group, and below those of all later commands. It is
+     *     the time of the majority in microseconds since 1970, unless the log is ahead of that time
      */
     default void epochStarted(long index, long term, long start) {
         groupRecovered(index, term);

@@ -242,8 +242,8 @@ final class BackupsContractTest {
         Path origin = write("first", folder.resolve("origin"));
         byte[] other = Files.readAllBytes(write("other", folder.resolve("other")));
         try (RealRig rig = RealRig.overTcp()) {
-            RaftNode<String> first = rig.start(
-                    rig.listed(1, MemberList.of(rig.addresses(1)), new WordList()).initialState(origin));
+            RaftNode<String> first = rig.start(rig.listed(1, MemberList.of(rig.addresses(1)), new WordList())
+                    .initialState(origin));
             assertThat(propose(first, "a")).isEqualTo("first a");
             restore(first, Files.readAllBytes(origin));
             assertThat(propose(first, "b")).isEqualTo("first b");

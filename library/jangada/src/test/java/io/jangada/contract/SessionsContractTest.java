@@ -99,8 +99,8 @@ final class SessionsContractTest {
                             ? CompletableFuture.completedFuture(reply)
                             : CompletableFuture.failedFuture(new OutcomeUnknownException("the answer is lost")));
         };
-        try (Session<String> session =
-                Session.open(losesAnswers, PATIENT_SESSION, SessionClock.system()).get()) {
+        try (Session<String> session = Session.open(losesAnswers, PATIENT_SESSION, SessionClock.system())
+                .get()) {
             var results = Stream.of("a", "b", "c")
                     .map(word -> session.submit(bytes(word)))
                     .toList();

@@ -93,8 +93,8 @@ public final class ForcedMembership {
 
     /**
      * Returns a membership in which only these members of another one remain, as voters. If it omits a member, its
-     * identity names the other one as its predecessor, whose nodes stop when they reach the new group. The group
-     * then skips the terms that the lost members may have used.
+     * identity names the other one as its predecessor, whose nodes stop when they reach the new group. The group then
+     * skips the terms that the lost members may have used.
      *
      * @throws IllegalArgumentException if one of them is not a member
      */

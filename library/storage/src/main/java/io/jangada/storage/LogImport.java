@@ -43,8 +43,8 @@ final class LogImport {
                         + ": that needs " + neededBytes + " bytes, but only " + target.usableBytes()
                         + " are free. Free space there");
             }
-            ReplicaLog replica =
-                    target.callWithSpace(writer -> 1, writer -> writer.create(group, source.folder().folderId()));
+            ReplicaLog replica = target.callWithSpace(
+                    writer -> 1, writer -> writer.create(group, source.folder().folderId()));
             try {
                 new LogImport(target, source, replica).copy();
                 target.callWithSpace(

@@ -1,9 +1,9 @@
 package io.jangada.transport;
 
-import io.jangada.transport.tls.PlainTextDetection;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
+import io.jangada.transport.tls.PlainTextDetection;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Greeting;
 import io.netty.channel.Channel;

@@ -1,9 +1,9 @@
 package io.jangada.transport;
 
-import io.jangada.transport.tls.TlsDetection;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
+import io.jangada.transport.tls.TlsDetection;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.RefusalReason;
 import io.netty.channel.Channel;

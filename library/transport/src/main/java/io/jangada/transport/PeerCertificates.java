@@ -157,7 +157,9 @@ final class PeerCertificates {
     @Nullable
     String revoked(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
-        return handler == null ? null : credentials.revocationOf(handler.engine().getSession());
+        return handler == null
+                ? null
+                : credentials.revocationOf(handler.engine().getSession());
     }
 
     private static String nameOf(NodeId peer) {

@@ -1,6 +1,5 @@
 package io.jangada.transport;
 
-import io.jangada.transport.tls.Port;
 import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
@@ -13,6 +12,7 @@ import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressLookup;
+import io.jangada.transport.tls.Port;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,19 +2,19 @@ package io.jangada.transport;
 
 import static java.util.Objects.requireNonNullElse;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.net.InetSocketAddress;
-import io.jangada.transport.tls.Port;
 import io.jangada.api.Protection;
 import io.jangada.transport.tls.GuardedSslHandler;
+import io.jangada.transport.tls.Port;
 import io.jangada.transport.tls.TlsSetup;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the TLS handlers of the connections of one transport. A thread of its own computes the signatures of the

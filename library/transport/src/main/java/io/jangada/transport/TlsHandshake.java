@@ -80,7 +80,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         TlsFailure problem = TlsFailure.of(failure);
         return problem.explain("this node")
                 + switch (problem.kind()) {
-                    case PLAIN_TEXT -> "; give it the secret or TLS, or call acceptPlainText() here until all nodes have it";
+                    case PLAIN_TEXT ->
+                        "; give it the secret or TLS, or call acceptPlainText() here until all nodes have it";
                     case OWN_CERTIFICATE, PARAMETERS -> "; its log contains the reason";
                     case CERTIFICATE, OTHER -> "";
                 };

@@ -1,7 +1,7 @@
 package io.jangada.transport;
 
-import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
+import io.jangada.api.Protection;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.wire.Greeting;

@@ -5,8 +5,8 @@ import static io.jangada.transport.Net.N2;
 import static io.jangada.transport.Net.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.Protection;
 import io.jangada.api.GroupId;
+import io.jangada.api.Protection;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;

@@ -1,7 +1,7 @@
 package io.jangada.transport;
 
-import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
+import io.jangada.api.Protection;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.FreePorts;
 import java.io.IOException;
@@ -35,7 +35,9 @@ final class Net {
 
     static TransportConfig config(NodeId self, Map<NodeId, InetSocketAddress> addresses) {
         InetSocketAddress listen = addresses.getOrDefault(self, at(0));
-        return TransportConfig.of(CLUSTER, self, listen, addresses).withTiming(TIMING).withProtection(Protection.NONE);
+        return TransportConfig.of(CLUSTER, self, listen, addresses)
+                .withTiming(TIMING)
+                .withProtection(Protection.NONE);
     }
 
     /** Returns a configuration for a transport that gets certificates. */

@@ -5,9 +5,9 @@ import static io.jangada.transport.Net.N2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
+import io.jangada.api.Protection;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;

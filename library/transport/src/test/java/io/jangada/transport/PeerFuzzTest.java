@@ -3,8 +3,8 @@ package io.jangada.transport;
 import static io.jangada.transport.Net.N1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.Protection;
 import io.jangada.api.GroupId;
+import io.jangada.api.Protection;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;

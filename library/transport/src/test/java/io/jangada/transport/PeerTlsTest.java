@@ -82,7 +82,8 @@ class PeerTlsTest {
     }
 
     private TcpTransport start(NodeId self, @Nullable PeerTls tls) throws IOException {
-        TcpTransport transport = TcpTransport.start(tls == null ? Net.config(self, addresses) : Net.forTls(self, addresses), tls);
+        TcpTransport transport =
+                TcpTransport.start(tls == null ? Net.config(self, addresses) : Net.forTls(self, addresses), tls);
         transport.register(GROUP, self.equals(N1) ? at1 : at2);
         return transport;
     }

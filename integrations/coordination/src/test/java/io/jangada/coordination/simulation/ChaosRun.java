@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One seed: three members and two remote clients work under partitions, lost and late messages, pauses, closes,
  * restarts and clocks that drift. A third of the seeds restores backups and loses the whole group, a third has wall
- * clocks that all differ and are set, and a third has one wrong clock among the members. Short scenarios follow,
- * with schedules that random faults rarely produce.
+ * clocks that all differ and are set, and a third has one wrong clock among the members. Short scenarios follow, with
+ * schedules that random faults rarely produce.
  */
 public final class ChaosRun {
     private static final int INSTANCES = 5;

@@ -87,7 +87,9 @@ final class CoordinationSimulationTest {
         LongStream.range(first, first + Long.getLong("sim.count", Seeds.count(3_000)))
                 .forEach(seed -> {
                     passed(seed);
-                    assertThat(new RestoreRun(seed).run()).as("-Dsim.from=%d", seed).isEmpty();
+                    assertThat(new RestoreRun(seed).run())
+                            .as("-Dsim.from=%d", seed)
+                            .isEmpty();
                 });
     }
 
@@ -296,9 +298,9 @@ final class CoordinationSimulationTest {
         Claim held = holdWithLongLease(group);
         group.network.isolate(NodeId.of(4));
         restore(group, backup);
-        assertThat(instances).allSatisfy(instance -> assertThat(
-                        instance.client.figures().problem())
-                .contains("new or restored"));
+        assertThat(instances)
+                .allSatisfy(instance ->
+                        assertThat(instance.client.figures().problem()).contains("new or restored"));
         assertLockMovesAfterItsLoss(group, held, instances.get(0));
     }
 

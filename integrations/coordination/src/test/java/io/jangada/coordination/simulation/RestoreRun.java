@@ -96,7 +96,11 @@ final class RestoreRun {
         if (kind == 0) {
             byte[] backup = chance.pick(ownBackups);
             var content = PortableSnapshot.asBackup(new ByteArrayInputStream(backup));
-            await(leader().local.restore(content, Runnable::run, Duration.ofSeconds(9)).future(), "the rollback");
+            await(
+                    leader().local
+                            .restore(content, Runnable::run, Duration.ofSeconds(9))
+                            .future(),
+                    "the rollback");
             return "rollback";
         } else if (kind == 1 && members.size() == SIZE) {
             int survivor = 1 + chance.below(SIZE);

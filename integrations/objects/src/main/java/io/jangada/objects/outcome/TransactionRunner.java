@@ -250,7 +250,8 @@ public final class TransactionRunner {
         if (recovering) {
             return;
         }
-        long nowMillis = clockMillis + TimeUnit.NANOSECONDS.toMillis(surroundings.clock().nanoTime() - clockNanos);
+        long nowMillis =
+                clockMillis + TimeUnit.NANOSECONDS.toMillis(surroundings.clock().nanoTime() - clockNanos);
         CommandEffect effect = work.completed(ran, data, nowMillis, harmful);
         if (batch.bytes() + effect.size() > maxBatchBytes) {
             flush();

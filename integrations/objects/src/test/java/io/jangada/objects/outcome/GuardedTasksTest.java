@@ -35,7 +35,9 @@ class GuardedTasksTest {
 
         until(() -> node.status().health() == NodeStatus.Health.FAILED);
         assertThat(node.status().failure()).hasRootCauseMessage("planned");
-        assertThat(node.readBarrier().handle((index, failure) -> String.valueOf(failure)).join())
+        assertThat(node.readBarrier()
+                        .handle((index, failure) -> String.valueOf(failure))
+                        .join())
                 .contains("Restart the process")
                 .doesNotContain("skip");
     }

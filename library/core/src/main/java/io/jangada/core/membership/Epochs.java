@@ -2,7 +2,7 @@ package io.jangada.core.membership;
 
 /**
  * The numbers of epochs. After a recovery or a start from a backup, a group continues at an index and a term above all
- * that the lost group has used ({@code docs/internals/decisions/0056-each-restore-starts-an-epoch.md}).
+ * that the lost group has used ({@code docs/internals/decisions/0057-each-restore-starts-an-epoch.md}).
  */
 public final class Epochs {
     /** The lowest start of an epoch: the year 2001, in microseconds since 1970. */

@@ -1,6 +1,5 @@
 package io.jangada.core.protocol;
 
-import java.util.Map;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.event.Effects;
@@ -19,6 +18,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.role.Roles;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 

@@ -1,7 +1,7 @@
 package io.jangada.core.role;
 
-import io.jangada.core.membership.FoundingRule;
 import io.jangada.core.event.Event;
+import io.jangada.core.membership.FoundingRule;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.FoundingReport.Finding;
@@ -247,8 +247,8 @@ final class FoundingCheck {
     }
 
     /**
-     * After a restart, committed entries can look uncommitted, so each entry counts. The exception is a learner:
-     * it cannot lead, so an entry that only it has received would block all elections.
+     * After a restart, committed entries can look uncommitted, so each entry counts. The exception is a learner: it
+     * cannot lead, so an entry that only it has received would block all elections.
      */
     private Finding judge(NodeId node) {
         MembershipAt latest = context.memberships.latest();

@@ -1,6 +1,5 @@
 package io.jangada.core.role;
 
-import java.util.Map;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.event.Effects;
 import io.jangada.core.event.Event;
@@ -21,6 +20,7 @@ import io.jangada.core.model.RoleName;
 import io.jangada.core.model.SnapshotMeta;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

@@ -103,8 +103,9 @@ final class Transitions {
         boolean hasLed = context.log.lastTerm() == ledTerm && role.leader().isNone();
         Membership latest = context.membership();
         // An operator can have recovered the group again, before this node had applied the start.
-        boolean recovered = GroupRelation.between(start.membership().membership().identity(), latest.identity())
-                == GroupRelation.SUCCESSOR;
+        boolean recovered =
+                GroupRelation.between(start.membership().membership().identity(), latest.identity())
+                        == GroupRelation.SUCCESSOR;
         long term = recovered ? start.term() + 1 : start.term();
         if (term > context.term()) {
             toFollowerInTerm(term, NodeId.NONE);

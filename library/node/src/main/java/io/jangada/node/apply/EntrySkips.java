@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A node with the setting waits before the command until a <em>skip record</em> for it is committed.
- *       {@code SkipSurvey} appends that record if all members have {@linkplain FailedCommands failed} at the command.
- *       A failure counts only with the {@linkplain UnappliedEntries proof} that no run of its node has applied the
+ *       {@code SkipSurvey} appends that record if all members have {@linkplain FailedCommands failed} at the command. A
+ *       failure counts only with the {@linkplain UnappliedEntries proof} that no run of its node has applied the
  *       command. A node without such a failure tries the command first.
  *   <li>A node that reaches a record without having skipped its command stops. So do releases without this class.
  *   <li>No batch ends between the command and its record. So a stored state in that range has applied the command,

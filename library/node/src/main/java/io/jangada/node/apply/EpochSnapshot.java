@@ -27,7 +27,8 @@ final class EpochSnapshot {
         private static final long serialVersionUID = 1;
 
         UnsupportedException(StateMachine<?> machine) {
-            super("Cannot continue after the restore or recovery: " + machine.getClass().getName() + " has no"
+            super("Cannot continue after the restore or recovery: "
+                    + machine.getClass().getName() + " has no"
                     + " snapshots, so the indexes of lost commands would occur again. Implement snapshot() and"
                     + " restore(), and restart the node. Nothing was deleted");
         }

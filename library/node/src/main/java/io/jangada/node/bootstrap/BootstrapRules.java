@@ -2,8 +2,8 @@ package io.jangada.node.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.core.membership.FoundingRule;
 import io.jangada.api.internal.Addresses;
+import io.jangada.core.membership.FoundingRule;
 import io.jangada.core.membership.Succession;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;

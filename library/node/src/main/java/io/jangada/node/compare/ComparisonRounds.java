@@ -108,7 +108,8 @@ final class ComparisonRounds {
 
     /** Returns whether the state of this node may be wrong, also if no majority has decided that. */
     boolean isSuspect(Turn turn) {
-        return verdict.isOutvoted() || (published != null && published.suspects().contains(turn.self()));
+        return verdict.isOutvoted()
+                || (published != null && published.suspects().contains(turn.self()));
     }
 
     /** A new mark cancels the digests of the previous one, so it waits for them. */

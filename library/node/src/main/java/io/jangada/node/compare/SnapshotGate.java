@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Holds the pieces of a snapshot until this leader has compared its state, so that a suspect sends none.
- * Only for the thread of the loop.
+ * Holds the pieces of a snapshot until this leader has compared its state, so that a suspect sends none. Only for the
+ * thread of the loop.
  */
 final class SnapshotGate {
     private final Map<NodeId, Effects.ReadChunk> held = new TreeMap<>();

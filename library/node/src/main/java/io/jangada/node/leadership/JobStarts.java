@@ -26,7 +26,10 @@ public final class JobStarts implements Duty {
     @Override
     public long run(Turn turn) {
         long term = turn.status().term();
-        if (startedTerm == term || jobs.isEmpty() || !turn.status().leads() || turn.raft().awaitsEpoch()) {
+        if (startedTerm == term
+                || jobs.isEmpty()
+                || !turn.status().leads()
+                || turn.raft().awaitsEpoch()) {
             return NEVER;
         }
         if (committedTerm.getAsLong() == term) {

@@ -2,8 +2,6 @@ package io.jangada.node.life;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
-import java.util.StringJoiner;
-import io.jangada.core.model.Membership;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.StorageSpace;
@@ -13,6 +11,7 @@ import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteRequest;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.protocol.Raft;
 import io.jangada.node.apply.Applier;
@@ -28,6 +27,7 @@ import io.jangada.node.observe.PublishedStatus;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.RequestErrors;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -221,7 +221,9 @@ public final class Standing {
     }
 
     private @Nullable String waitingFor() {
-        return rejection == null && raft.awaitsEpoch() && !status.raft().leader().isNone()
+        return rejection == null
+                        && raft.awaitsEpoch()
+                        && !status.raft().leader().isNone()
                 ? "the start of an epoch after the restore or recovery. If this lasts, check that all members run"
                         + " release 0.8.0 or later, and that their clocks agree"
                 : life.waitingFor();

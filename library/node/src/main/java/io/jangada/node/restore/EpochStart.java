@@ -48,7 +48,8 @@ public final class EpochStart implements Duty {
         if (applier.appliedIndex() >= status.lastIndex() && followersAreUpgraded(turn)) {
             long millis = time.epochMillis(nowNanos);
             // An odd number of clocks has one median, so a doubt ends when all voters have answered.
-            boolean inDoubt = time.uncertaintyMillis() > 0 && turn.members().voters().size() % 2 == 1;
+            boolean inDoubt =
+                    time.uncertaintyMillis() > 0 && turn.members().voters().size() % 2 == 1;
             long start = millis < 0 || inDoubt ? 0 : Epochs.start(status.lastIndex(), term, millis);
             turn.step(start == 0 ? null : new Event.AppendEpoch(start));
         }

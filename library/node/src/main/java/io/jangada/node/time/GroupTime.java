@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time of the majority of the voters: the clock of this node, with the correction from the latest {@link
- * ClockSurvey}. Only a use of the time starts a survey, so an idle group has none. Thread-safe.
+ * The time of the majority of the voters: the clock of this node, with the correction from the latest
+ * {@link ClockSurvey}. Only a use of the time starts a survey, so an idle group has none. Thread-safe.
  */
 public final class GroupTime {
     /** The result of {@link #epochMillis} while the other voters must answer first. */

@@ -18,8 +18,9 @@ class BootstrapRulesTest {
 
     /** The first report is that of the deciding instance. The word "plain" stands for no credential. */
     private static Decision decide(String reports, String recovery) {
-        List<InstanceReport> all =
-                Arrays.stream(reports.replace(" plain", "").split("; ", -1)).map(ReportText::parse).toList();
+        List<InstanceReport> all = Arrays.stream(reports.replace(" plain", "").split("; ", -1))
+                .map(ReportText::parse)
+                .toList();
         BootstrapRules rules = new BootstrapRules(all.get(0));
         rules.hasCredential(!reports.contains("plain"));
         all.forEach(report -> rules.answered(report.address(), report));

@@ -3,7 +3,6 @@ package io.jangada.node.host;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.core.message.FoundingReport;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
@@ -14,6 +13,7 @@ import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.internal.ReplicaIncarnation;
 import io.jangada.core.message.ForwardRequest;
+import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;

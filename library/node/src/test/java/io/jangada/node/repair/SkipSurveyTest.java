@@ -95,17 +95,20 @@ class SkipSurveyTest {
     /** After its answer, a member can restart with other code, and acknowledge a retry of the command. */
     @Test
     void anAnswerFromBeforeTheLatestEntryDoesNotCount() {
-        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice && message.from().value() == 3;
+        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice
+                && message.from().value() == 3;
         LocalNode<String> leader = restartAfterFailures(() -> {});
         group.pass(50);
-        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice && message.from().value() != 1;
+        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice
+                && message.from().value() != 1;
         CompletableFuture<String> retry = group.restart(NodeId.of(2)).propose(Group.bytes("retry"));
         while (!retry.isDone()) {
             group.pass(1);
         }
         assertThat(retry.join()).isEqualTo("retry#2");
         long lastIndex = leader.status().raft().lastIndex();
-        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice && message.from().value() == 2;
+        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice
+                && message.from().value() == 2;
         group.pass(2_000);
         assertThat(leader.status().raft().lastIndex()).isEqualTo(lastIndex);
     }

@@ -31,8 +31,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Reads and writes the files with secrets, and turns them into credentials for TLS. Each secret yields one signing key
- * for each {@link Port}. A process creates its own key, and shows one certificate of it for each secret in its file.
- * So two processes connect if they share any secret. The format is in {@code docs/internals/formats/secret.md}.
+ * for each {@link Port}. A process creates its own key, and shows one certificate of it for each secret in its file. So
+ * two processes connect if they share any secret. The format is in {@code docs/internals/formats/secret.md}.
  */
 public final class SecretFile {
     private static final String ALGORITHM = "Ed25519";
@@ -190,6 +190,7 @@ public final class SecretFile {
 
     private static IOException unsupported(GeneralSecurityException cause) {
         return new IOException(
-                "Cannot use a secret: " + cause + ". Check its file, and that Java has the module jdk.crypto.ec", cause);
+                "Cannot use a secret: " + cause + ". Check its file, and that Java has the module jdk.crypto.ec",
+                cause);
     }
 }

@@ -9,14 +9,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-/** Accepts a process whose key was signed with one of the secrets in a {@link SecretFile}. It ignores names and times. */
+/**
+ * Accepts a process whose key was signed with one of the secrets in a {@link SecretFile}. It ignores names and times.
+ */
 final class SecretTrust extends ChainTrust {
     private final List<PublicKey> signers;
     private final String file;
 
     /** Open connections are checked often, and each signature takes a millisecond. */
-    private final Set<X509Certificate> accepted = Collections.synchronizedSet(
-            Collections.newSetFromMap(new WeakHashMap<>()));
+    private final Set<X509Certificate> accepted =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     SecretTrust(List<PublicKey> signers, String file) {
         this.signers = signers;

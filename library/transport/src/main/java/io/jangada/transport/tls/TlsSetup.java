@@ -1,11 +1,9 @@
 package io.jangada.transport.tls;
 
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
-import java.io.ByteArrayInputStream;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.CertificateProfile.Use;
 import io.jangada.transport.x509.KeyedCertificate;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -24,6 +22,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
@@ -106,8 +106,7 @@ public final class TlsSetup implements AutoCloseable {
         KeyedCertificate own = KeyedCertificate.selfSigned(
                 CertificateProfile.tls("jangada", List.of(), Set.of(Use.SERVER, Use.CLIENT), Duration.ofDays(3_650)));
         return ofContext(
-                TlsCredentials.newContext(new OwnKey(own.key(), List.of(own.certificate())), ChainTrust.any()),
-                false);
+                TlsCredentials.newContext(new OwnKey(own.key(), List.of(own.certificate())), ChainTrust.any()), false);
     }
 
     /** Returns an engine for an incoming connection. {@code rule} can replace the check of the authorities in files. */
@@ -139,8 +138,9 @@ public final class TlsSetup implements AutoCloseable {
 
     /** Adds TLS to an incoming connection, of which the caller has read these bytes. It closes the plain socket. */
     public SSLSocket accept(Socket plain, byte[] consumed) throws IOException {
-        SSLSocket socket = (SSLSocket)
-                incoming(UnaryOperator.identity()).getSocketFactory().createSocket(plain, new ByteArrayInputStream(consumed), false);
+        SSLSocket socket = (SSLSocket) incoming(UnaryOperator.identity())
+                .getSocketFactory()
+                .createSocket(plain, new ByteArrayInputStream(consumed), false);
         socket.setSSLParameters(forServer(socket.getSSLParameters()));
         return socket;
     }

@@ -134,7 +134,8 @@ final class WatchedCredentials implements AutoCloseable {
                 "read the changed TLS files for {}; new connections use {}",
                 use,
                 found.isSecret()
-                        ? "each secret in " + files.key() + ", which has " + found.chain().size()
+                        ? "each secret in " + files.key() + ", which has "
+                                + found.chain().size()
                         : CertificateText.describe(found.chain().get(0)) + ", which is valid until "
                                 + found.earliestExpiry());
         listeners.forEach(Runnable::run);

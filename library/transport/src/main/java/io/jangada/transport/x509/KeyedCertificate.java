@@ -1,18 +1,18 @@
 package io.jangada.transport.x509;
 
 import io.jangada.transport.x509.CertificateProfile.Use;
-import java.util.Set;
-import java.util.List;
-import java.time.Instant;
-import java.security.PublicKey;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
+import java.util.Set;
 
 /** A certificate with its private key. */
 public record KeyedCertificate(X509Certificate certificate, PrivateKey key) {

@@ -61,7 +61,9 @@ class SecretFileTest {
     /** Members of later releases must derive the same keys. OpenSSL has computed this line. */
     @Test
     void theDerivationIsFixed() throws IOException {
-        assertThat(derived(Port.CLIENTS)).isEqualTo("client:RC9l+o7U+lQdMlGF2BxDwCX4/gad8IytMcYI6XgQOrswKjAFBgMr" + "ZXADIQCYfmeij3ObKEJCbFb9FBBFR+2WNYTZxO6HI3AjuDhGrw==\n");
+        assertThat(derived(Port.CLIENTS))
+                .isEqualTo("client:RC9l+o7U+lQdMlGF2BxDwCX4/gad8IytMcYI6XgQOrswKjAFBgMr"
+                        + "ZXADIQCYfmeij3ObKEJCbFb9FBBFR+2WNYTZxO6HI3AjuDhGrw==\n");
     }
 
     @Test
@@ -117,7 +119,9 @@ class SecretFileTest {
         assertThat(file).hasContent(first);
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         SecretFile.create(folder.resolve("other"));
-        assertThat(accepts(side(first, Port.PEERS, true), side(Files.readString(folder.resolve("other")), Port.PEERS, true)))
+        assertThat(accepts(
+                        side(first, Port.PEERS, true),
+                        side(Files.readString(folder.resolve("other")), Port.PEERS, true)))
                 .isFalse();
     }
 }

@@ -127,7 +127,10 @@ final class AdminOptions {
             GroupAdmin admin = GroupAdmin.of(
                             endpoints.stream().map(String::strip).toList())
                     .withTimeout(Duration.ofMillis(timeoutMillis));
-            if (Stream.of(secret != null, insecure, key != null).filter(set -> set).count() > 1) {
+            if (Stream.of(secret != null, insecure, key != null)
+                            .filter(set -> set)
+                            .count()
+                    > 1) {
                 throw new ConfigException("Give only one of --secret, --insecure and --key, or of their variables.");
             } else if (certificates != null && key != null && authorities != null) {
                 return admin.withTls(certificates, key, authorities);

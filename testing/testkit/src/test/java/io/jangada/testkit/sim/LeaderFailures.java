@@ -107,7 +107,9 @@ final class LeaderFailures {
         full.fillDisk(0);
         group.after(6, () -> {
             group.require(
-                    !full.leads() && CalmGroup.reports(full, status -> status.disk().space().isFull()),
+                    !full.leads()
+                            && CalmGroup.reports(
+                                    full, status -> status.disk().space().isFull()),
                     "WaitsForSpace",
                     "node " + full.id() + " has a full disk, but reports " + full.status());
             long missed = requireNonNull(group.leader().status()).appliedIndex();

@@ -2,8 +2,8 @@ package io.jangada.verify.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.transport.Secrets;
 import io.jangada.ports.FreePorts;
+import io.jangada.transport.Secrets;
 import io.jangada.verify.SourceTree;
 import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.InteractiveProcess;

@@ -92,7 +92,9 @@ public final class SequenceProgram {
     private static <B> B upgraded(B builder) {
         try {
             if (System.getProperty("secret") != null) {
-                builder.getClass().getMethod("secret", Path.class).invoke(builder, Path.of(System.getProperty("secret")));
+                builder.getClass()
+                        .getMethod("secret", Path.class)
+                        .invoke(builder, Path.of(System.getProperty("secret")));
             }
             if (Boolean.getBoolean("plain")) {
                 builder.getClass().getMethod("acceptPlainText").invoke(builder);

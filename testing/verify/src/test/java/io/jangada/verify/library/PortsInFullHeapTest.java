@@ -82,7 +82,8 @@ class PortsInFullHeapTest {
                 .start();
         RemoteServer server = RemoteServer.builder(node, ResultCodec.TEXT).start("127.0.0.1:0");
         AdminServer admin = AdminServer.forNode(node).start("127.0.0.1:0");
-        GroupAdmin operator = GroupAdmin.of(List.of("127.0.0.1:" + admin.address().getPort()));
+        GroupAdmin operator =
+                GroupAdmin.of(List.of("127.0.0.1:" + admin.address().getPort()));
         RemoteClient.Builder<String> clients =
                 RemoteClient.builder(List.of("127.0.0.1:" + server.address().getPort()), ResultCodec.TEXT);
         RemoteClient<String> client = clients.start();

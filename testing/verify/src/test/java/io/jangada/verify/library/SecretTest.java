@@ -4,27 +4,27 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.api.Protection;
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.RaftHost;
 import io.jangada.admin.AdminException;
 import io.jangada.admin.AdminServer;
 import io.jangada.admin.GroupAdmin;
+import io.jangada.api.GroupId;
 import io.jangada.api.ProtectedBuilder;
+import io.jangada.api.Protection;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.coordination.Coordination;
-import io.jangada.api.GroupId;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import io.jangada.remote.RemoteClient;
 import io.jangada.remote.RemoteServer;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
-import io.jangada.ports.FreePorts;
 import io.jangada.transport.Secrets;
 import io.jangada.transport.TcpTransport;
 import io.jangada.verify.process.Waiting;
@@ -252,9 +252,8 @@ final class SecretTest {
                 () -> AdminServer.forNode(node).start(all),
                 RemoteClient.builder(List.of("0.0.0.0:" + FreePorts.next()), ResultCodec.TEXT)::start,
                 Coordination.builder().alone().serveClients(all)::start);
-        assertThat(starts)
-                .allSatisfy(start -> assertThatThrownBy(start::call)
-                        .hasMessageContainingAll(".secret(Path.of(", ".acceptPlainText()", "insecure()"));
+        assertThat(starts).allSatisfy(start -> assertThatThrownBy(start::call)
+                .hasMessageContainingAll(".secret(Path.of(", ".acceptPlainText()", "insecure()"));
     }
 
     @Test
@@ -268,10 +267,9 @@ final class SecretTest {
                         .transport(config -> TcpTransport.start(config.withProtection(Protection.NONE)))::start,
                 client().secret(secret).insecure()::start,
                 Coordination.builder().alone().secret(secret)::start);
-        assertThat(starts)
-                .allSatisfy(start -> assertThatThrownBy(start::call)
-                        .isInstanceOf(IllegalStateException.class)
-                        .hasMessageFindingMatch("[Rr]emove"));
+        assertThat(starts).allSatisfy(start -> assertThatThrownBy(start::call)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageFindingMatch("[Rr]emove"));
     }
 
     @Test

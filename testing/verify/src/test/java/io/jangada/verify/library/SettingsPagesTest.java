@@ -3,11 +3,11 @@ package io.jangada.verify.library;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.ProtectedBuilder;
 import io.jangada.HostBuilder;
 import io.jangada.Jangada;
 import io.jangada.RaftHost;
 import io.jangada.api.ClusterId;
+import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.Witness;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Options;
