@@ -4,6 +4,7 @@ import static io.jangada.rig.Outcomes.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.transport.Secrets;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.ports.FreePorts;
@@ -46,10 +47,12 @@ class HostNamesTest {
     /** The arguments are a folder, the list, and {@code self} or {@code self=listen} for each instance. */
     public static void main(String[] args) throws Exception {
         List<RaftNode<?>> nodes = new ArrayList<>();
+        Secrets.create(Path.of(args[0], "secret"));
         for (int i = 2; i < args.length; i++) {
             String[] parts = args[i].split("=", -1);
             Jangada<String> builder = Jangada.builder(new Lines())
                     .members(MemberList.of(List.of(args[1].split(",", -1))).self(parts[0]))
+                    .secret(Path.of(args[0], "secret"))
                     .directory(Path.of(args[0], "n" + i));
             nodes.add((parts.length > 1 ? builder.listen(parts[1]) : builder).start());
         }

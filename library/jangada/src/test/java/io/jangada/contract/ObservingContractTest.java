@@ -8,6 +8,7 @@ import static io.jangada.rig.Outcomes.propose;
 import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.Observation;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The promises of {@code docs/library/observing.md}. */
 @Timeout(180)
+@Isolated("The settings of JFR apply to the whole JVM")
 final class ObservingContractTest {
     @RegisterExtension
     final ContractNodes nodes = new ContractNodes();

@@ -2,6 +2,7 @@ package io.jangada.node.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.NavigableMap;
 import io.jangada.api.internal.Addresses;
 import io.jangada.core.membership.FoundingRule;
 import io.jangada.core.membership.Succession;
@@ -63,7 +64,7 @@ public final class BootstrapRules {
     private final InstanceReport own;
     private final InstanceSettings settings;
     private final SortedMap<String, InstanceReport> answers = new TreeMap<>(Addresses.ORDER);
-    private final SortedMap<String, String> problems = new TreeMap<>(Addresses.ORDER);
+    private final NavigableMap<String, String> problems = new TreeMap<>(Addresses.ORDER);
     private boolean hasLeft;
     private boolean hasCredential;
     private String recoveryFile = "";

@@ -35,7 +35,7 @@ class DutiesTest {
 
         assertThat(visited).containsExactlyInAnyOrder("AutomaticTransfers", "Lateness");
         assertThat(created)
-                .containsExactlyInAnyOrder("AutomaticTransfers", "InstanceDriver", "Lateness", "ReplicaChecks");
+                .containsExactlyInAnyOrder("AutomaticTransfers", "ClockSurvey", "InstanceDriver", "Lateness", "ReplicaChecks");
     }
 
     @Test
