@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.jangada.transport.Secrets;
 import io.jangada.MemberList;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
@@ -241,14 +242,17 @@ final class BackupsContractTest {
     void eachLeaderOfAListedGroupAcceptsItsInitialState(@TempDir Path folder) throws Exception {
         Path origin = write("first", folder.resolve("origin"));
         byte[] other = Files.readAllBytes(write("other", folder.resolve("other")));
+        Secrets.create(folder.resolve("secret"));
         try (RealRig rig = RealRig.overTcp()) {
             RaftNode<String> first = rig.start(rig.listed(1, MemberList.of(rig.addresses(1)), new WordList())
+                    .secret(folder.resolve("secret"))
                     .initialState(origin));
             assertThat(propose(first, "a")).isEqualTo("first a");
             restore(first, Files.readAllBytes(origin));
             assertThat(propose(first, "b")).isEqualTo("first b");
 
-            RaftNode<String> later = rig.start(rig.listed(2, MemberList.of(rig.addresses(2)), new WordList()));
+            RaftNode<String> later = rig.start(rig.listed(2, MemberList.of(rig.addresses(2)), new WordList())
+                    .secret(folder.resolve("secret")));
             until(() -> first.status().raft().currentMembership().voters().size() == 2
                     && !first.status().raft().currentMembership().isJoint());
             later.readBarrier().get();
