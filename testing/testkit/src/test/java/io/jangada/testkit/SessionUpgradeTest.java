@@ -116,6 +116,12 @@ final class SessionUpgradeTest {
         });
         LocalNode<SessionReply<String>> first = start(0);
         start(1);
+        LocalNode<SessionReply<String>> founder = start(2);
+        // The founding needs only its answer, which precedes the first election.
+        while (first.status().raft().term() == 0) {
+            network.runFor(SECOND_NANOS / 1_000);
+        }
+        founder.close();
         network.runFor(20 * SECOND_NANOS);
         assertThat(keepsOrder(first)).isFalse();
         network.runFor(20 * SECOND_NANOS);

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 
 /**
  * Checks that the commands of one process take effect in the order of their calls, also if their outcome is unknown.
- * Serial numbers rise with each call.
+ * A caller can pause inside its call, so the order is that of {@link #called}, and not that of the serial numbers.
  */
 public final class CallOrder {
     private static final class Caller {
         final NodeId node;
-        /** The index of each serial number that has taken effect. */
+        /** The index of each call that has taken effect, by its number. */
         final TreeMap<Long, Long> indexes = new TreeMap<>();
 
         Caller(NodeId node) {
@@ -22,8 +22,11 @@ public final class CallOrder {
         }
     }
 
+    private record Call(Caller caller, long number) {}
+
     private final Map<NodeId, Caller> running = new HashMap<>();
-    private final Map<Long, Caller> callers = new HashMap<>();
+    private final Map<Long, Call> calls = new HashMap<>();
+    private long lastNumber;
     /** The serial number of the previous command, for each further command in the batch of a leader. */
     private final Map<Long, Long> previousInBatch = new HashMap<>();
 
@@ -36,7 +39,7 @@ public final class CallOrder {
     }
 
     public void called(NodeId node, long serial) {
-        callers.put(serial, callerAt(node));
+        calls.put(serial, new Call(callerAt(node), ++lastNumber));
     }
 
     /** Records the commands of a {@code proposeAll} that a leader has accepted. */
@@ -72,18 +75,19 @@ public final class CallOrder {
 
     /** Checks a command that a state machine applies, or whose call has returned this index. */
     public void applied(long serial, long index) {
-        Caller caller = callers.remove(serial);
-        if (caller == null) {
+        Call call = calls.remove(serial);
+        if (call == null) {
             return;
         }
-        Map.Entry<Long, Long> earlier = caller.indexes.lowerEntry(serial);
-        Map.Entry<Long, Long> later = caller.indexes.higherEntry(serial);
+        Caller caller = call.caller();
+        Map.Entry<Long, Long> earlier = caller.indexes.lowerEntry(call.number());
+        Map.Entry<Long, Long> later = caller.indexes.higherEntry(call.number());
         if ((earlier != null && earlier.getValue() > index) || (later != null && later.getValue() < index)) {
             throw new SafetyViolation(
                     "CallOrder",
-                    "the calls of node " + caller.node + " take effect in another order (serial=index): " + earlier
-                            + ", " + serial + "=" + index + ", " + later);
+                    "the calls of node " + caller.node + " take effect in another order (call=index): " + earlier
+                            + ", " + call.number() + "=" + index + ", " + later);
         }
-        caller.indexes.put(serial, index);
+        caller.indexes.put(call.number(), index);
     }
 }
