@@ -4,7 +4,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.LogPosition;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,7 +20,7 @@ import java.util.stream.LongStream;
  */
 public final class SessionOrder {
     private final LongUnaryOperator committedTerms;
-    private final Set<LogPosition> upgrades = new LinkedHashSet<>();
+    private final Set<LogPosition> upgrades = new HashSet<>();
     private long lastRestoreIndex;
 
     /** For each call that has not taken effect, the indexes of the executed commands of its session, by serial. */
