@@ -269,8 +269,8 @@ public final class CoordinationBuilder extends ProtectedBuilder<CoordinationBuil
         Protection own = checkedProtection(false);
         boolean forClients = hasClients && clientTls == null;
         refuse(
-                own.isExplicit() && !forClients && (alone || isRemote() || nodeHasTls()),
-                "no connection would use secret or insecure. Remove that setting");
+                !own.equals(Protection.DEFAULT) && !forClients && (alone || isRemote() || nodeHasTls()),
+                "no connection would use secret, insecure or acceptPlainText. Remove that setting");
     }
 
     private boolean isRemote() {
@@ -348,7 +348,7 @@ public final class CoordinationBuilder extends ProtectedBuilder<CoordinationBuil
 
     /** Gives a server or a client the settings of this builder, or else those of the node. */
     private void protect(ProtectedBuilder<?> side) {
-        if (protection().acceptsPlainText()) {
+        if (protection().acceptsPlainText() && clientTls == null) {
             side.acceptPlainText();
         }
         boolean likeNode = !protection().isExplicit() && clientTls == null && !nodeHasTls();

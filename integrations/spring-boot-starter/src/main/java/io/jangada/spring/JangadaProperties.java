@@ -18,7 +18,7 @@ import org.springframework.util.unit.DataSize;
  * @param secret File with the secret that members, clients and administrators prove. Required beyond loopback
  *     addresses.
  * @param insecure Whether to use plain text and check no caller, instead of a secret or TLS.
- * @param acceptPlainText Whether to accept plain text too, while a running group gets a secret or TLS.
+ * @param acceptPlainText Whether to accept plain text too, while a running group gets a secret.
  * @param cluster Identity of the cluster, the same on all nodes.
  * @param join Whether a new node waits until a running group adds it.
  * @param requestTimeout Time after which a command or read fails.

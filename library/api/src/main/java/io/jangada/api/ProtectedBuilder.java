@@ -36,7 +36,8 @@ public abstract class ProtectedBuilder<B> implements Protection.Source {
 
     /**
      * Also accepts callers in plain text, and connects in plain text to servers that have no protection. Use it only
-     * while a running group gets a secret or certificates: it is as open as {@link #insecure}.
+     * while a running group gets a secret: it is as open as {@link #insecure}. A port with certificates stays closed,
+     * unless this is the builder of that remote server.
      */
     public final B acceptPlainText() {
         return set(new Protection(own.secret(), own.insecure(), true));

@@ -51,7 +51,8 @@ final class PeerCertificates {
                     ? null
                     : "it does not use TLS, but this node requires it; configure TLS on " + nameOf(peer)
                             + " with the same secret or authority. If it runs release 0.7.0, or until all have the"
-                            + " secret, call acceptPlainText() on the other nodes";
+                            + " secret, call acceptPlainText() on the other nodes; for certificates,"
+                            + " PeerTls.withPlainText(true)";
         }
         if (!credentials.isMutual()) {
             return null;

@@ -59,14 +59,9 @@ final class TlsEndpoint implements AutoCloseable {
         TlsSetup credentials =
                 tls != null ? tls.open() : Port.PEERS.open(protection, true, List.of(config.listen(), reached));
         // A secret needs none of the rules for certificates.
-        PeerTls rules = tls != null ? tls : PeerTls.withoutAuthentication();
-        return credentials == null
-                ? null
-                : new TlsEndpoint(
-                        protection.acceptsPlainText() ? rules.withPlainText(true) : rules,
-                        credentials,
-                        config,
-                        directory);
+        PeerTls rules =
+                tls != null ? tls : PeerTls.withoutAuthentication().withPlainText(protection.acceptsPlainText());
+        return credentials == null ? null : new TlsEndpoint(rules, credentials, config, directory);
     }
 
     boolean isSecret() {

@@ -81,7 +81,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         return problem.explain("this node")
                 + switch (problem.kind()) {
                     case PLAIN_TEXT ->
-                        "; give it the secret or TLS, or call acceptPlainText() here until all nodes have it";
+                        "; give it the secret or TLS. Until all nodes have it, call acceptPlainText() here; for"
+                                + " certificates, PeerTls.withPlainText(true)";
                     case OWN_CERTIFICATE, PARAMETERS -> "; its log contains the reason";
                     case CERTIFICATE, OTHER -> "";
                 };

@@ -19,12 +19,15 @@ import io.jangada.api.StateMachine;
 import io.jangada.coordination.Coordination;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.FreePorts;
+import io.jangada.ports.TestCertificate;
 import io.jangada.remote.RemoteClient;
 import io.jangada.remote.RemoteServer;
+import io.jangada.remote.RemoteTls;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
+import io.jangada.transport.PeerTls;
 import io.jangada.transport.Secrets;
 import io.jangada.transport.TcpTransport;
 import io.jangada.verify.process.Waiting;
@@ -217,6 +220,48 @@ final class SecretTest {
             assertThat(first.status().raft().term()).isLessThanOrEqualTo(1);
         }
         start(1, 2, DEFAULT).barrier(MINUTE).join();
+    }
+
+    private record Certificates(Path own, Path key, Path authority) {}
+
+    private Certificates certificates() throws IOException {
+        TestCertificate signer = TestCertificate.authority("ca");
+        TestCertificate own = signer.issue("n");
+        return new Certificates(
+                Files.writeString(folder.resolve("n.crt"), own.certificatePem()),
+                Files.writeString(folder.resolve("n.key"), own.keyPem()),
+                Files.writeString(folder.resolve("ca.crt"), signer.certificatePem()));
+    }
+
+    @Test
+    void acceptPlainTextKeepsAPeerPortWithCertificatesClosed() throws IOException {
+        Certificates files = certificates();
+        RaftNode<?> node = own(builder(0, peers.get(0))
+                .peer(2, peers.get(1))
+                .tls(PeerTls.ofFiles(files.own(), files.key(), files.authority()))
+                .acceptPlainText()
+                .start());
+        own(AdminServer.forNode(node).start(admins.get(0)));
+        assertThat(GroupAdmin.of(admins.subList(0, 1)).insecure().hosts(e -> {}))
+                .hasSize(1);
+
+        RaftNode<?> stranger = start(1, 2, ProtectedBuilder::insecure);
+        assertThatThrownBy(stranger.barrier(Duration.ofSeconds(3))::join).hasMessageContaining("leader");
+        assertThat(node.status().raft().term()).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void acceptPlainTextKeepsAClientPortWithCertificatesClosed() throws IOException {
+        Certificates files = certificates();
+        own(Coordination.builder()
+                .self(1, peers.get(0))
+                .directory(folder.resolve("locks"))
+                .serveClients(servers.get(0))
+                .clientTls(RemoteTls.mutual(files.own(), files.key(), files.authority()))
+                .acceptPlainText()
+                .start());
+        assertThatThrownBy(() -> own(client().group("coordination").insecure().connect()))
+                .isInstanceOf(IOException.class);
     }
 
     @Test
