@@ -37,7 +37,11 @@ public enum Port {
     public @Nullable TlsSetup open(Protection settings, boolean serves, Iterable<InetSocketAddress> addresses)
             throws IOException {
         for (InetSocketAddress address : addresses) {
-            requireProtected(settings, address);
+            if (serves) {
+                requireProtected(settings, address);
+            } else if (!settings.isExplicit() && !isLocal(address)) {
+                throw new IOException(missingSecretOfCaller(address));
+            }
         }
         Path file = settings.secret();
         if (file != null) {
@@ -60,6 +64,17 @@ public enum Port {
                     To use certificates instead, call tls(). To use no protection, call insecure()\
                     """.formatted(AddressText.of(address), use));
         }
+    }
+
+    private String missingSecretOfCaller(InetSocketAddress address) {
+        String problem = "Cannot connect to " + AddressText.of(address) + " without a secret: it is not known as a"
+                + " loopback address. Derive one with 'jangada secret " + role + " MEMBERS FILE', and ";
+        return this == ADMIN
+                ? problem + "pass it to --secret or withSecret(). For a server in plain text, as in release 0.7.0, use"
+                        + " --insecure or insecure()"
+                : problem + "add .secret(Path.of(\"FILE\")) to the builder (in Spring: jangada.secret=FILE). While"
+                        + " servers run without it, as in release 0.7.0, also add .acceptPlainText(). To use"
+                        + " certificates instead, call tls(). To use no protection, call insecure()";
     }
 
     private static boolean isLocal(InetSocketAddress address) {

@@ -105,7 +105,7 @@ public final class SecretFile {
             throw new IOException(
                     "Cannot use " + file + ", the secret for loopback addresses: " + e
                             + ". Set the system property user.home to a folder of this user, or name another file"
-                            + " with secret()",
+                            + " with secret() or --secret",
                     e);
         }
     }

@@ -299,6 +299,8 @@ final class SecretTest {
                 Coordination.builder().alone().serveClients(all)::start);
         assertThat(starts).allSatisfy(start -> assertThatThrownBy(start::call)
                 .hasMessageContainingAll(".secret(Path.of(", ".acceptPlainText()", "insecure()"));
+        GroupAdmin admin = GroupAdmin.of(List.of("0.0.0.0:" + FreePorts.next()));
+        assertThatThrownBy(() -> admin.hosts(e -> {})).hasMessageContainingAll("secret admin", "--secret");
     }
 
     @Test
