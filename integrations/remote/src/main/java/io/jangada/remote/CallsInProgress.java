@@ -1,5 +1,6 @@
 package io.jangada.remote;
 
+import java.util.Iterator;
 import io.netty.channel.EventLoop;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,9 +36,8 @@ final class CallsInProgress {
     }
 
     private void abandonAll(Throwable cause) {
-        for (Call call : calls) {
-            call.abandon(cause);
-            calls.remove(call);
+        for (Iterator<Call> all = calls.iterator(); all.hasNext(); all.remove()) {
+            all.next().abandon(cause);
         }
         LOG.error("The client has failed, and rejects all requests. Remove the cause, and create another one", cause);
     }

@@ -61,6 +61,8 @@ class CoverageTest {
         missing.addAll(coverage.missingMethods(RaftHost.class));
         // The OperatorSimulation of jangada-admin draws it.
         missing.remove("RaftHost.discard(GroupId)");
+        // It returns a setting of the ports, which no simulation has.
+        missing.remove("RaftHost.protection()");
         missing.addAll(coverage.missingMethods(RaftNode.class));
         // These calls block, so the OperatorSimulation of jangada-admin draws them. HostOperatorsTest requires each.
         missing.removeAll(List.of(
