@@ -363,6 +363,13 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         return checks.upgraded(releases, writer::read);
     }
 
+    /** As {@link #allMembersUpgraded}, but omits the members that this leader cannot reach. */
+    public CompletableFuture<Boolean> reachableMembersUpgraded() {
+        long sinceNanos = clock.nanoTime();
+        return checks.afterRead(Long.MAX_VALUE, writer::read, (future, turn) -> releases.get()
+                .requestOfReachable(sinceNanos, future, turn));
+    }
+
     /** Returns whether a member that answers has recorded this number of a backup as the origin of its data folder. */
     public CompletableFuture<Boolean> beganWith(long origin) {
         return checks.afterRead(
