@@ -7,7 +7,10 @@ import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.core.config.Options;
 import io.jangada.core.message.StateNotice;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -105,6 +108,27 @@ class GroupTimeTest {
         assertThat(errorOf(1)).isZero();
         setError(1, HOUR);
         assertThat(errorOf(1)).isEqualTo(HOUR);
+    }
+
+    /** A recovery leaves such a voter. */
+    @ParameterizedTest
+    @ValueSource(longs = {HOUR, -HOUR})
+    void theLastVoterKeepsTheAgreedTimeUntilItsClockIsSet(long millis) {
+        LocalNode<String> leader = group.elect();
+        int last = (int) Group.idOf(leader).value();
+        setError(last, millis);
+        assertThat(errorOf(last % 3 + 1)).isZero();
+        for (int other : List.of(last % 3 + 1, (last + 1) % 3 + 1)) {
+            MembershipChange removal = MembershipChange.of(new MembershipStep.Remove(NodeId.of(other)));
+            group.passUntil(leader.changeMembership(removal, Duration.ofMinutes(1))::isDone);
+        }
+        assertThat(leader.status().raft().currentMembership().voters()).hasSize(1);
+        for (int survey = 0; survey < 2; survey++) {
+            group.pass(61_000);
+            assertThat(errorOf(last)).isZero();
+        }
+        setError(last, 2_000);
+        assertThat(errorOf(last)).isEqualTo(2_000);
     }
 
     @Test

@@ -57,6 +57,9 @@ public final class ClockSurvey implements Duty {
     private final long firstId;
     private final Map<NodeId, Answer> answers = new HashMap<>();
     private @Nullable Long agreedBase;
+    /** The base of this node when several voters last agreed; null once its clock is set while it is the only voter. */
+    private @Nullable Long comparedBase;
+
     private boolean open;
     private long startNanos;
     private long askAtNanos;
@@ -79,7 +82,7 @@ public final class ClockSurvey implements Duty {
             answer(notice, base, turn);
         } else if (notice.id() == AGREED) {
             if (turn.members().isMember(notice.from())) {
-                agreedBase = base;
+                agree(base, turn);
             }
         } else if (agreedBase != null || notice.format() == 0) {
             // The id of a query holds the time at which this node has sent it.
@@ -94,12 +97,33 @@ public final class ClockSurvey implements Duty {
     /** A query has the agreed time of its sender, or 0. That time falls behind while a machine is suspended. */
     private void answer(StateNotice query, long agreedBySender, Turn turn) {
         if (agreedBase == null && query.value() != 0 && turn.members().isMember(query.from())) {
-            agreedBase = agreedBySender;
+            agree(agreedBySender, turn);
         } else if (agreedMillis(turn) > query.value() + TOLERANCE_MILLIS) {
             StatePeers.send(turn, query.from(), Kind.CLOCK, AGREED, 0, agreedMillis(turn));
         }
         int hasAgreed = agreedMillis(turn) > TOLERANCE_MILLIS ? 1 : 0;
-        StatePeers.send(turn, query.from(), Kind.CLOCK, query.id(), hasAgreed, Math.max(0, clock.epochMillis()));
+        long ownMillis = clock.epochMillis();
+        long millis = ownMillis + keptCorrection(ownMillis - millis(clock.nanoTime()), turn);
+        StatePeers.send(turn, query.from(), Kind.CLOCK, query.id(), hasAgreed, Math.max(0, millis));
+    }
+
+    private void agree(long base, Turn turn) {
+        agreedBase = base;
+        if (turn.members().voters().size() > 1) {
+            comparedBase = clock.epochMillis() - millis(clock.nanoTime());
+        }
+    }
+
+    /** Returns the correction that an only voter keeps if former voters have outvoted its clock, and otherwise 0. */
+    private long keptCorrection(long ownBase, Turn turn) {
+        boolean alone = turn.members().voters().size() == 1 && turn.members().isVoter(turn.self());
+        if (!alone || agreedBase == null || comparedBase == null) {
+            return 0;
+        } else if (Math.abs(ownBase - comparedBase) > TOLERANCE_MILLIS) {
+            comparedBase = null;
+            return 0;
+        }
+        return Math.abs(agreedBase - ownBase) > TOLERANCE_MILLIS ? agreedBase - ownBase : 0;
     }
 
     private long agreedMillis(Turn turn) {
@@ -148,7 +172,10 @@ public final class ClockSurvey implements Duty {
     }
 
     private LongStream baseOf(NodeId voter, long ownBase, Turn turn) {
-        Answer answer = voter.equals(turn.self()) ? new Answer(ownBase, ownBase) : answers.get(voter);
+        if (voter.equals(turn.self())) {
+            return LongStream.of(ownBase + keptCorrection(ownBase, turn));
+        }
+        Answer answer = answers.get(voter);
         return answer == null ? LongStream.empty() : LongStream.of(answer.comparedWith(ownBase));
     }
 
@@ -183,7 +210,7 @@ public final class ClockSurvey implements Duty {
                 .orElse(median);
         boolean inDoubt = previous == null && later - earlier > TOLERANCE_MILLIS;
         if (!inDoubt) {
-            agreedBase = base;
+            agree(base, turn);
             if (previous == null || Math.abs(base - previous) > TOLERANCE_MILLIS) {
                 turn.members().members().stream()
                         .filter(member -> !member.equals(turn.self()))
