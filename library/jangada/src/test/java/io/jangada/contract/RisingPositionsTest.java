@@ -11,6 +11,7 @@ import io.jangada.Jangada;
 import io.jangada.MemberList;
 import io.jangada.RaftHost;
 import io.jangada.api.ClusterId;
+import io.jangada.api.ForwardingStateMachine;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
@@ -134,6 +135,29 @@ class RisingPositionsTest {
         List<Long> numbers = order(startAlone("n1", false));
         assertThat(numbers).hasSize(2).startsWith(before);
         assertThat(numbers.get(1)).isGreaterThan(1_000_000_000);
+    }
+
+    /** The record of a skip would follow the jump, so no member would ever apply it. */
+    @Test
+    void aFailureAtTheStartOfAnEpochOffersNoSkip() throws Exception {
+        PortableSnapshot.write(StateSnapshot.of("68 70".getBytes(UTF_8)), backup);
+        StateMachine<String> failing = new ForwardingStateMachine<>(new NumberedOrders(false)) {
+            @Override
+            public String apply(long index, long term, byte[] command) {
+                return "";
+            }
+
+            @Override
+            public void epochStarted(long index, long term, long start) {
+                throw new IllegalStateException("a bug");
+            }
+        };
+        RaftNode<String> node =
+                start("new", failing, builder -> builder.self(1, "n1:1").initialState(backup));
+        Outcomes.untilFailed(node);
+        assertThatThrownBy(() -> order(node)).hasMessageContaining("A skip is impossible");
+        rig.stopAll();
+        assertThat(order(startFrom(backup, "ids", "new", false))).hasSize(3);
     }
 
     private static StateMachine<String> withoutSnapshots() {

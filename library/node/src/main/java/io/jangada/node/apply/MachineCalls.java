@@ -258,8 +258,11 @@ final class MachineCalls<R> {
         try {
             call.run();
         } catch (Throwable e) {
+            String skip = trigger.epoch().isAwaitedIn(entry.term())
+                    ? "A skip is impossible, because the group starts an epoch"
+                    : skips.failedAt(entry, entry);
             failedCall = name + " threw an exception on entry " + entry.index() + ", so the state may be wrong. "
-                    + RESTART_FIRST + " Otherwise correct the state machine. " + skips.failedAt(entry, entry)
+                    + RESTART_FIRST + " Otherwise correct the state machine. " + skip
                     + (entry.epochMillis().isPresent() ? ". Its timers then run at a later entry" : "");
             throw e;
         } finally {
