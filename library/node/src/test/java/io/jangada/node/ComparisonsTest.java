@@ -318,6 +318,21 @@ class ComparisonsTest {
     }
 
     @Test
+    void aRestartLetsTheLastSuspectGiveItsStateToTheMemberThatTheQuorumNeeds() {
+        start(3, 0);
+        count(1).count = 100;
+        leaveThirdBehindASnapshot();
+        group.pass(70_000);
+        group.cutOff.add(NodeId.of(2));
+        group.pass(70_000);
+        assertThat(count(3).count).isEqualTo(1);
+
+        restart(1, 1);
+        group.pass(70_000);
+        assertThat(count(3).count).isEqualTo(130);
+    }
+
+    @Test
     void aWrongLeaderCannotMakeAMajorityWithItsSnapshot() {
         start(3, 0);
         count(1).count = 100;
