@@ -287,7 +287,7 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         long step = term == clockTerm ? Math.max(0, epochMillis - clockMillis) : 0;
         clockMillis = epochMillis;
         clockTerm = term;
-        EpochCounters.advance(counters, step);
+        EpochCounters.advance(counters, Math.min(step, longestTimeToLiveMillis() / Countdown.STEPS));
         long wait = Timers.NEVER;
         for (long id : List.copyOf(owners.keySet())) {
             Countdown life = requireNonNull(owners.get(id)).life;

@@ -10,7 +10,7 @@ import java.io.IOException;
  */
 final class Countdown {
     /** One step counts for at most this part of the whole, so a clock that is set forward takes no more. */
-    private static final int STEPS = 10;
+    static final int STEPS = 10;
 
     final long totalMillis;
     private long restMillis;

@@ -190,4 +190,14 @@ final class CoordinationStateTest {
         }
         assertThat(apply(attempt).number()).isGreaterThan(token);
     }
+
+    @Test
+    void aJumpOfTheTimeDoesNotEndTheWaitOfTimedEntries() {
+        state.epochStarted(++index, 1, 1L << 50);
+        open();
+        for (long millis : new long[] {1_000, 1_050, 3_600_000}) {
+            state.timeReached(++index, 1, millis);
+        }
+        assertThat(state.count(EpochCounters.SINCE_RESTORE)).isBetween(50L, 200L);
+    }
 }
