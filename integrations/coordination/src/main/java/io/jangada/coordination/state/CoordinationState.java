@@ -382,6 +382,7 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         replacedLeaseMillis = Math.max(waitMillis, longestTimeToLiveMillis());
         long takenAtIndex = in.readLong();
         index = snapshotIndex;
+        long replacedToken = lastToken;
         lastToken = in.readLong();
         clockMillis = in.readLong();
         clockTerm = in.readLong();
@@ -402,7 +403,9 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         maps.read(in);
         // Only a backup or the start of an epoch is restored at another index than its own.
         if (takenAtIndex != snapshotIndex) {
-            EpochCounters.restored(counters, replaced, snapshotIndex);
+            if (EpochCounters.restored(counters, replaced, snapshotIndex)) {
+                lastToken = Math.max(lastToken, replacedToken); // An epoch can be ahead of the time.
+            }
             endAllLeases();
         }
         changes.reset(index);

@@ -71,11 +71,11 @@ public final class EpochCounters {
 
     /**
      * Adapts the counters of a backup that is restored at this index. A repetition changes nothing, because a leader
-     * restores the backup twice.
+     * restores the backup twice. Returns whether this is a rollback in a group that has had an epoch.
      */
-    static void restored(Map<String, Long> backup, Map<String, Long> replaced, long index) {
+    static boolean restored(Map<String, Long> backup, Map<String, Long> replaced, long index) {
         if (backup.getOrDefault(START, 0L) == index) {
-            return; // The snapshot of an epoch. Each member can have another state before it.
+            return false; // The snapshot of an epoch. Each member can have another state before it.
         }
         // After an epoch, clients do not know that the backup has lacked their protection.
         boolean hasEpoch = replaced.containsKey(START);
@@ -88,5 +88,6 @@ public final class EpochCounters {
         if (hasEpoch || backup.containsKey(PROTECTED + SINCE_RESTORE)) {
             backup.put(SINCE_RESTORE, 1L);
         }
+        return hasEpoch;
     }
 }

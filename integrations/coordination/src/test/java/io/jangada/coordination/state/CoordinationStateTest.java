@@ -200,4 +200,21 @@ final class CoordinationStateTest {
         }
         assertThat(state.count(EpochCounters.SINCE_RESTORE)).isBetween(50L, 200L);
     }
+
+    @Test
+    void aRollbackKeepsTheTokensOfAnEpochThatIsAheadOfTheTime() throws IOException {
+        open();
+        byte[] backup = snapshot();
+        long start = 1L << 55;
+        state.epochStarted(++index, 1, start);
+        state.restore(++index, 1, new ByteArrayInputStream(backup));
+        long owner = open();
+        for (long millis = 0; state.restoreWaitMillis() > 0; millis += 50) {
+            apply(new GroupRequest.Renew(owner));
+            state.timeReached(++index, 1, millis);
+        }
+        assertThat(apply(new GroupRequest.Acquire(owner, 1, "lock", 1, 1, true, "t"))
+                        .number())
+                .isGreaterThan(start);
+    }
 }
