@@ -28,7 +28,7 @@
       <property name="tokens" value="CTOR_DEF"/>
     </module>
     <module name="RecordComponentNumber">
-      <property name="max" value="15"/>
+      <property name="max" value="18"/>
     </module>
     <module name="AvoidStarImport"/>
     <module name="UnusedImports"/>

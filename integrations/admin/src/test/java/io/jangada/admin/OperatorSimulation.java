@@ -298,19 +298,21 @@ final class OperatorSimulation {
 
     /** Rolls back to a backup of the group, to its initial state, or to a file that it must reject. */
     private void rollBack() {
-        Path given = backups.resolve(pick(List.of("a", "b", UNRELATED)));
-        Path origin = backups.resolve(history.startsWith("a") ? "a" : "b");
-        Path file = files.taken.isEmpty() || random.nextInt(3) == 0 ? pick(List.of(given, origin)) : pick(files.taken);
-        String state = SimulatedBackups.historyIn(file);
-        boolean isOwn = history.startsWith(state);
-        Membership members = admin("the check").members(GROUP).membership();
-        boolean isKnown = files.taken.contains(file)
-                || (isOwn && hosts.stream().anyMatch(host -> members.isMember(host.id) && host.hasOrigin()));
         boolean leaderHasOrigin = hosts.stream()
                 .anyMatch(host -> host.hasOrigin()
                         && host.node()
                                 .filter(node -> node.status().raft().leads())
                                 .isPresent());
+        Path given = backups.resolve(pick(List.of("a", "b", UNRELATED)));
+        Path origin = backups.resolve(history.startsWith("a") ? "a" : "b");
+        Path drawn = files.taken.isEmpty() || random.nextInt(3) == 0 ? pick(List.of(given, origin)) : pick(files.taken);
+        // Few runs end with such a leader.
+        Path file = !leaderHasOrigin && hosts.stream().anyMatch(SimulatedHost::hasOrigin) ? origin : drawn;
+        String state = SimulatedBackups.historyIn(file);
+        boolean isOwn = history.startsWith(state);
+        Membership members = admin("the check").members(GROUP).membership();
+        boolean isKnown = files.taken.contains(file)
+                || (isOwn && hosts.stream().anyMatch(host -> members.isMember(host.id) && host.hasOrigin()));
         target = isOwn ? state : null;
         beforeRollback = history;
         failure = "";

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs blocking tasks in virtual time. Each task has a thread, but only one thread runs at a time. */
 final class SimulatedTime implements AutoCloseable {
     private static final long MILLI = 1_000_000;
-    private static final Pattern RANDOM_NAME = Pattern.compile("[0-9a-f]{8}-[0-9a-f-]{27}");
+    private static final Pattern RANDOM_NAME = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     final Scheduler scheduler = new Scheduler();
     final Random random;

@@ -482,4 +482,9 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
     public long logTimeMillis() {
         return table.logTimeMillis();
     }
+
+    /** Returns whether the sessions keep the order of their commands. They do once all members are upgraded. */
+    public boolean keepsOrder() {
+        return table.keepsOrder;
+    }
 }

@@ -121,7 +121,8 @@ final class LeaseKeeper {
                     renewLater(lease, sentNanos);
                     if (waitMillis > 0) {
                         problem = "The group is new or restored. It grants no locks for " + waitMillis + " ms, because"
-                                + " earlier holders can still be valid. Wait, or stop them and call endWait()";
+                                + " earlier holders can still be valid. Wait. Except after a rollback, you can also"
+                                + " stop them and call endWait()";
                         LOG.info(problem);
                         listener.unreachable();
                     }

@@ -2,6 +2,7 @@ package io.jangada.coordination.state;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.function.BooleanSupplier;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.Timers;
@@ -49,6 +50,8 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
     private final transient RecentChanges changes = new RecentChanges();
     private transient LongSupplier logTimeMillis = () -> 0;
 
+    private transient BooleanSupplier isUpgraded = () -> false;
+
     /** The index of the entry that is being applied, or was applied last. */
     private transient long index;
 
@@ -74,6 +77,7 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
     public SessionStateMachine<GroupAnswer> inSessions() {
         SessionStateMachine<GroupAnswer> machine = new SessionStateMachine<>(this, GroupAnswer.CODEC, SESSIONS);
         logTimeMillis = machine::logTimeMillis;
+        isUpgraded = machine::keepsOrder;
         return machine;
     }
 
@@ -133,6 +137,9 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
     @Override
     public GroupAnswer apply(long entryIndex, long term, byte[] command) {
         index = entryIndex;
+        if (isUpgraded.getAsBoolean()) {
+            counters.putIfAbsent(EpochCounters.UPGRADED, 1L);
+        }
         if (term != clockTerm && !owners.isEmpty()) {
             nextStepMillis = 0; // The clock of the new leader may lag far behind.
         }

@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 
 /**
  * The counters with which the state protects ids and timed entries across restores. Users' counters have other
- * prefixes. A log of release 0.7.0 creates none of them, so it has the same effect in both releases.
+ * prefixes. They change the outcome of a restore only after all members are upgraded.
  */
 public final class EpochCounters {
     /** The milliseconds since the latest restore or recovery, at least 1; 0 without one, or after {@link #END}. */
@@ -14,6 +14,9 @@ public final class EpochCounters {
 
     /** An addition to this counter ends the wait of an epoch. */
     public static final String END = "group/end";
+
+    /** Exists once no member runs release 0.7.0, which replaces all counters in a rollback. */
+    static final String UPGRADED = "group/upgraded";
 
     /** The start of the latest epoch. */
     private static final String START = "group/epoch";
@@ -79,6 +82,10 @@ public final class EpochCounters {
         }
         // After an epoch, clients do not know that the backup has lacked their protection.
         boolean hasEpoch = replaced.containsKey(START);
+        if (!hasEpoch && !replaced.containsKey(UPGRADED)) {
+            return false;
+        }
+        backup.put(UPGRADED, 1L);
         replaced.forEach((name, value) -> {
             if (name.equals(START) || name.startsWith(PROTECTED) || replaced.containsKey(PROTECTED + name)) {
                 backup.merge(name, value, Math::max);

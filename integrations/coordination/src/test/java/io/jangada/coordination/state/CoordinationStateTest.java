@@ -202,6 +202,16 @@ final class CoordinationStateTest {
     }
 
     @Test
+    void beforeTheUpgradeARollbackReplacesAllCountersAsTheLastReleaseDoes() throws IOException {
+        assertThat(state.inSessions().keepsOrder()).isFalse();
+        byte[] backup = snapshot();
+        apply(EpochCounters.protect("ids"));
+        apply(new GroupRequest.Add("ids", 5));
+        state.restore(++index, 1, new ByteArrayInputStream(backup));
+        assertThat(state.count("ids")).isZero();
+    }
+
+    @Test
     void aRollbackKeepsTheTokensOfAnEpochThatIsAheadOfTheTime() throws IOException {
         open();
         byte[] backup = snapshot();
