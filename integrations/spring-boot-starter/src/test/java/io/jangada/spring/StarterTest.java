@@ -4,6 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import io.jangada.api.StateSnapshot;
+import java.util.Optional;
 import io.jangada.Jangada;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
@@ -58,6 +62,16 @@ class StarterTest {
         @Override
         public String apply(long index, long term, byte[] command) {
             return Long.toString(++count);
+        }
+
+        @Override
+        public Optional<StateSnapshot> snapshot() {
+            return Optional.of(StateSnapshot.of(ByteBuffer.allocate(Long.BYTES).putLong(count).array()));
+        }
+
+        @Override
+        public void restore(long index, long term, InputStream state) throws IOException {
+            count = ByteBuffer.wrap(state.readAllBytes()).getLong();
         }
     }
 

@@ -34,7 +34,7 @@ final class RequestCountsTest {
             reads.run();
             each.assertThat(counters.allocatedBytes(reads)).isCloseTo(3_970, withinPercentage(3));
             each.assertThat(Double.valueOf(hosts.ask("messages"))).isCloseTo(4.22, withinPercentage(3));
-            each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(129_000, withinPercentage(3));
+            each.assertThat(sum(counters.bytecodes(commands))).isCloseTo(134_600, withinPercentage(3));
             each.assertThat(sum(counters.bytecodes(reads))).isCloseTo(46_300, withinPercentage(3));
             each.assertAll();
         }
@@ -47,9 +47,9 @@ final class RequestCountsTest {
             GroupCounts counts = GroupCounts.of(cluster.leader(), new Counters(cluster.processes(), folder), 100);
 
             SoftAssertions each = new SoftAssertions();
-            each.assertThat(counts.slowBytecodes()).isCloseTo(134_000, withinPercentage(3));
-            each.assertThat(counts.singleBytecodes()).isCloseTo(224_800, withinPercentage(3));
-            each.assertThat(counts.heapBytes()).isCloseTo(19_000, withinPercentage(10));
+            each.assertThat(counts.slowBytecodes()).isCloseTo(138_900, withinPercentage(3));
+            each.assertThat(counts.singleBytecodes()).isCloseTo(240_200, withinPercentage(3));
+            each.assertThat(counts.heapBytes()).isCloseTo(21_300, withinPercentage(10));
             each.assertThat(counts.messages()).isCloseTo(101, withinPercentage(3));
             each.assertAll();
         }
