@@ -107,6 +107,23 @@ class OperatorMistakesTest {
     }
 
     @Test
+    void aMemberThatWasRemovedDuringItsOutageIsNeverReady() {
+        world.limits = OperatedWorld.SMALL_APPENDS;
+        world.snapshots = SnapshotPolicy.DEFAULT;
+        start(list(1, 2, 3, 4), 1, 2, 3, 4);
+        machine(4).kill();
+        pass();
+        MemberList shorter = list(1, 2, 3).removing(List.of(world.address(4)));
+        machine(1).settings = builder -> builder.members(shorter.self(world.address(1)));
+        machine(1).restart();
+        assertThat(world.await(10_000, () -> machine(2).members().members().size() == 3))
+                .isTrue();
+        world.watchEvent = () -> assertThat(machine(4).status().ready()).isFalse();
+        start(shorter, 4);
+        assertThat(machine(4).members().members()).hasSize(3);
+    }
+
+    @Test
     void aRemovalDoesNotCountAVoterThatWasJustErased() {
         start(list(1, 2, 3), 1, 2, 3);
         machine(2).erase();

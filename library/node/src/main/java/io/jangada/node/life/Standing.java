@@ -178,7 +178,15 @@ public final class Standing {
                 disk.status(),
                 raft.isRemoved(),
                 raft.rejectedBy(),
-                health == Health.RUNNING && !isOutside() ? published : null);
+                health == Health.RUNNING && !isOutside() ? reasonIn(ofCore) : null);
+    }
+
+    /** The log of a removed instance can still have it as a voter, and the status would then report it as ready. */
+    private @Nullable String reasonIn(RaftStatus ofCore) {
+        boolean isOutdated = life.isAt(InstanceState.LEFT)
+                && !ofCore.leader().isNone()
+                && ofCore.currentMembership().isVoter(ofCore.self());
+        return published == null && isOutdated ? "the entry that has removed it from the group" : published;
     }
 
     /** The status has other fields for these nodes. Only an instance with a list can return without an operator. */
