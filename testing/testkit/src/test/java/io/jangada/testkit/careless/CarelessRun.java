@@ -263,6 +263,10 @@ final class CarelessRun {
         commands++;
         if (poisons < 2 && random.chance(poisons == 0 ? 0.1 : 0.5) && makes(Mistake.POISON)) {
             poisons++;
+            if (lastId > 3 && !isComplete()) {
+                // The removal of the replaced member can follow this command in the log.
+                events.add("skip refused");
+            }
             return "poison" + commands;
         } else if (makes(Mistake.INVALID_COMMAND)) {
             return "invalid" + commands;
