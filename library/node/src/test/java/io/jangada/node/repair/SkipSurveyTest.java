@@ -95,22 +95,27 @@ class SkipSurveyTest {
     /** After its answer, a member can restart with other code, and acknowledge a retry of the command. */
     @Test
     void anAnswerFromBeforeTheLatestEntryDoesNotCount() {
-        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice
-                && message.from().value() == 3;
+        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice;
         LocalNode<String> leader = restartAfterFailures(() -> {});
-        group.pass(50);
-        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice
-                && message.from().value() != 1;
-        CompletableFuture<String> retry = group.restart(NodeId.of(2)).propose(Group.bytes("retry"));
+        NodeId early = NodeId.of(leader.status().raft().self().value() % 3 + 1);
+        NodeId late = NodeId.of(early.value() % 3 + 1);
+        loseNoticesOf(List.of(late));
+        group.pass(300);
+        loseNoticesOf(List.of(early, late));
+        CompletableFuture<String> retry = group.restart(early).propose(Group.bytes("retry"));
         while (!retry.isDone()) {
             group.pass(1);
         }
         assertThat(retry.join()).isEqualTo("retry#2");
         long lastIndex = leader.status().raft().lastIndex();
-        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice
-                && message.from().value() == 2;
+        loseNoticesOf(List.of(early));
         group.pass(2_000);
         assertThat(leader.status().raft().lastIndex()).isEqualTo(lastIndex);
+    }
+
+    private void loseNoticesOf(List<NodeId> senders) {
+        group.lost =
+                message -> ExtensionCodec.decode(message) instanceof StateNotice && senders.contains(message.from());
     }
 
     private String settingOf(LocalNode<String> failed) {
