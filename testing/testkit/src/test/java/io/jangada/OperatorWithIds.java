@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** An operator who uses {@code self}, {@code peer}, {@code join} and {@code initialState}, and makes mistakes. */
 final class OperatorWithIds {
@@ -49,11 +50,28 @@ final class OperatorWithIds {
             watchLimits();
             watchFolders();
         };
-        if (random.chance(0.4)) {
+        if (random.fork("early loss").chance(0.1)) {
+            eraseAfterFirstEntry();
+        } else if (random.chance(0.4)) {
             runWithoutIdentity();
         } else {
             runRandomSteps();
         }
+    }
+
+    /** In a group that release 0.7.0 has founded, the survivor knows no commit index and no incarnation yet. */
+    private void eraseAfterFirstEntry() {
+        world.happens("erased majority after the first entry");
+        List<OperatedMachine> first = world.machines.subList(0, 3);
+        first.forEach(machine -> configure(machine, first));
+        first.subList(0, 2).forEach(OperatedMachine::restart);
+        foundWithout(first.get(2));
+        OperatedMachine survivor = first.get(random.below(2));
+        killWhen(survivor, () -> survivor.status().raft().persistedIndex() > 0);
+        first.stream().filter(machine -> machine != survivor).forEach(this::erase);
+        survivor.restart();
+        world.await(5_000, () -> false);
+        first.forEach(world::checkFailure);
     }
 
     /** A group that a majority of release 0.7.0 has founded has no identity until all first members have connected. */
@@ -83,7 +101,8 @@ final class OperatorWithIds {
         world.events.add("all others replaced");
         if (random.chance(0.7)) {
             lagging.restart();
-            killAfterApplying(lagging, random.between(1, 4));
+            long index = random.between(1, 4);
+            killWhen(lagging, () -> lagging.status().appliedIndex() >= index);
         }
         List<OperatedMachine> added = world.machines.subList(3, 5);
         for (int i = 0; i < added.size(); i++) {
@@ -100,9 +119,9 @@ final class OperatorWithIds {
     }
 
     /** A catch-up is often shorter than a step of the time. */
-    private void killAfterApplying(OperatedMachine machine, long index) {
+    private void killWhen(OperatedMachine machine, BooleanSupplier condition) {
         world.watchEvent = () -> {
-            if (machine.node != null && machine.status().appliedIndex() >= index) {
+            if (machine.node != null && condition.getAsBoolean()) {
                 machine.kill();
             }
         };

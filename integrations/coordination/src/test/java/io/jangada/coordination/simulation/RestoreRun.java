@@ -29,6 +29,11 @@ import java.util.concurrent.CompletableFuture;
 final class RestoreRun {
     private static final ClientTimes TIMES =
             new ClientTimes(Duration.ofSeconds(3), Duration.ofSeconds(4), Duration.ofMillis(300));
+
+    /** For one remote client in each second seed. The open of another long lease would extend a short wait. */
+    private static final ClientTimes LONG_LEASE =
+            new ClientTimes(Duration.ofSeconds(7), Duration.ofSeconds(4), Duration.ofMillis(300));
+
     private static final List<Long> CLOCK_ERRORS = List.of(-3_600_000L, 0L, 3_600_000L);
     private static final long PATIENCE = 40_000 * MILLI;
 
@@ -36,6 +41,7 @@ final class RestoreRun {
     private final HolderLedger ledger = new HolderLedger();
     private final VirtualGroup group;
     private final SimRandom chance;
+    private final boolean hasLongLease;
     private final List<VirtualInstance> members = new ArrayList<>();
     private final List<VirtualInstance> remotes = new ArrayList<>();
     private final List<byte[]> backups = new ArrayList<>();
@@ -48,6 +54,7 @@ final class RestoreRun {
     RestoreRun(long seed) {
         this.group = new VirtualGroup(seed);
         this.chance = group.chance;
+        this.hasLongLease = seed % 2 == 0;
     }
 
     List<String> run() {
@@ -57,6 +64,10 @@ final class RestoreRun {
         }
         use("start");
         for (int step = 0; step < 4 && ledger.violations.isEmpty(); step++) {
+            if (hasLongLease) {
+                // The wait covers only the leases that the backup knows.
+                await(remotes.get(0).claim("known" + step, 1, true).claim().token(), "a lease");
+            }
             backUp();
             // The backup lacks these ids, and this holder, which can miss the end of its lease.
             takeIds();
@@ -78,7 +89,8 @@ final class RestoreRun {
         VirtualProcess process = new VirtualProcess(group.time);
         long rightMillis = 1_800_000_000_000L + group.time.now() / MILLI;
         process.shiftWallClock(rightMillis + clockErrorMillis - process.epochMillis());
-        VirtualInstance instance = new VirtualInstance(group, number, process, TIMES, ledger);
+        ClientTimes times = hasLongLease && number == SIZE + 1 ? LONG_LEASE : TIMES;
+        VirtualInstance instance = new VirtualInstance(group, number, process, times, ledger);
         instance.work(new ArrayList<>());
         return instance;
     }
