@@ -361,6 +361,9 @@ final class CarelessRun {
         next.skipEntries = old.skipEntries;
         nodes.set(nodes.indexOf(old), next);
         trace(next.id + " replaces " + old.id);
+        if (poisons > 0) {
+            events.add("skip refused");
+        }
         return next;
     }
 
@@ -456,9 +459,7 @@ final class CarelessRun {
     /** Requires that each member executes a command, and that all then have the same state. */
     private void requireService() {
         for (int attempt = 0; attempt < 1_000 && checks.violation.isEmpty(); attempt++) {
-            // The removal of a replaced member can follow a later command, which that member may have applied.
-            boolean isRefused = events.contains("skip refused") || (lastId > 3 && poisons > 0);
-            if (attempt == 20 && (isRefused || badReleaseStep != NEVER)) {
+            if (attempt == 20 && (events.contains("skip refused") || badReleaseStep != NEVER)) {
                 correctCode();
             } else if (attempt == 40 && events.contains("PARTIAL_FIX")) {
                 // The others wait because one member has applied the command. Their warning advises this.
