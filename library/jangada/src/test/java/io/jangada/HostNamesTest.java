@@ -4,10 +4,10 @@ import static io.jangada.rig.Outcomes.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.transport.Secrets;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.ports.FreePorts;
+import io.jangada.transport.Secrets;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.jangada.remote;
 
-import java.util.Iterator;
 import io.netty.channel.EventLoop;
+import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;

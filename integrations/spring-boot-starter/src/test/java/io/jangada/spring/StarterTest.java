@@ -4,16 +4,13 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import io.jangada.api.StateSnapshot;
-import java.util.Optional;
 import io.jangada.Jangada;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateMachineFactory;
+import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
@@ -26,10 +23,13 @@ import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,8 @@ class StarterTest {
 
         @Override
         public Optional<StateSnapshot> snapshot() {
-            return Optional.of(StateSnapshot.of(ByteBuffer.allocate(Long.BYTES).putLong(count).array()));
+            return Optional.of(StateSnapshot.of(
+                    ByteBuffer.allocate(Long.BYTES).putLong(count).array()));
         }
 
         @Override

@@ -14,7 +14,6 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.jangada.transport.Secrets;
 import io.jangada.MemberList;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
@@ -39,6 +38,7 @@ import io.jangada.session.SessionLimits;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.storage.PortableSnapshot;
+import io.jangada.transport.Secrets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

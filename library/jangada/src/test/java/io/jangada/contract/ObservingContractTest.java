@@ -8,7 +8,6 @@ import static io.jangada.rig.Outcomes.propose;
 import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.Observation;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The promises of {@code docs/library/observing.md}. */
 @Timeout(180)

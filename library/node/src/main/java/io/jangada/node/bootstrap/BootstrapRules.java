@@ -2,7 +2,6 @@ package io.jangada.node.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.NavigableMap;
 import io.jangada.api.internal.Addresses;
 import io.jangada.core.membership.FoundingRule;
 import io.jangada.core.membership.Succession;
@@ -16,6 +15,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -27,7 +27,8 @@ public final class ReleaseSurvey implements Duty {
     private static final long CONTACT_NANOS = 1_000_000_000;
 
     /** @param excuse null if each member must answer */
-    private record Call(long round, long deadlineNanos, @Nullable Excuse excuse, RequestFuture<Boolean> future) {}
+    private record Call(
+            long round, long deadlineNanos, @Nullable Excuse excuse, RequestFuture<Boolean> future) {}
 
     /** From {@code fromNanos} on, a member need not answer if the leader has not heard it since {@code sinceNanos}. */
     private record Excuse(long sinceNanos, long fromNanos) {}

@@ -35,7 +35,8 @@ class DutiesTest {
 
         assertThat(visited).containsExactlyInAnyOrder("AutomaticTransfers", "Lateness");
         assertThat(created)
-                .containsExactlyInAnyOrder("AutomaticTransfers", "ClockSurvey", "InstanceDriver", "Lateness", "ReplicaChecks");
+                .containsExactlyInAnyOrder(
+                        "AutomaticTransfers", "ClockSurvey", "InstanceDriver", "Lateness", "ReplicaChecks");
     }
 
     @Test

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks that the commands of one process take effect in the order of their calls, also if their outcome is unknown.
- * A caller can pause inside its call, so the order is that of {@link #called}, and not that of the serial numbers.
+ * Checks that the commands of one process take effect in the order of their calls, also if their outcome is unknown. A
+ * caller can pause inside its call, so the order is that of {@link #called}, and not that of the serial numbers.
  */
 public final class CallOrder {
     private static final class Caller {
@@ -85,8 +85,8 @@ public final class CallOrder {
         if ((earlier != null && earlier.getValue() > index) || (later != null && later.getValue() < index)) {
             throw new SafetyViolation(
                     "CallOrder",
-                    "the calls of node " + caller.node + " take effect in another order (call=index): " + earlier
-                            + ", " + call.number() + "=" + index + ", " + later);
+                    "the calls of node " + caller.node + " take effect in another order (call=index): " + earlier + ", "
+                            + call.number() + "=" + index + ", " + later);
         }
         caller.indexes.put(call.number(), index);
     }
