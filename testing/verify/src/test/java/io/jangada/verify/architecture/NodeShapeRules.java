@@ -23,7 +23,8 @@ final class NodeShapeRules {
     private static final Set<String> SET_AT_THE_START = Set.of("Signal", "CallbackExecutor");
 
     /** Static methods and wrappers of the API give these classes no argument that could carry the value. */
-    private static final Set<String> THREAD_LOCALS = Set.of("GroupScope", "SnapshotCalls", "SessionListener");
+    private static final Set<String> THREAD_LOCALS =
+            Set.of("GroupScope", "SnapshotCalls", "SessionListener", "SessionFormat");
 
     static final ArchRule NO_FOREIGN_FIELDS = noClasses()
             .that()

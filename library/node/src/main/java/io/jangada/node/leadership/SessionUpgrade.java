@@ -1,10 +1,11 @@
-package io.jangada.node.compare;
+package io.jangada.node.leadership;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.core.RaftStatus;
 import io.jangada.core.event.Event;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.request.RequestFuture;
