@@ -1,11 +1,12 @@
 package io.jangada.api.internal;
 
 import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** Blocks a thread while a disk is full. */
 public final class SpaceWait {
-    private static final long PAUSE_MILLIS = 500;
+    private static final long PAUSE_NANOS = 500_000_000;
 
     /** File operations that start from a known state, even after a failed attempt. */
     public interface Attempt<T> {
@@ -27,10 +28,9 @@ public final class SpaceWait {
                 if (!FileErrors.isDiskFull(e) || (first && !waits.test(e))) {
                     throw e;
                 }
-                try {
-                    Thread.sleep(PAUSE_MILLIS);
-                } catch (InterruptedException interrupt) {
-                    Thread.currentThread().interrupt();
+                // No signal reports free space.
+                LockSupport.parkNanos(PAUSE_NANOS);
+                if (Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
             }

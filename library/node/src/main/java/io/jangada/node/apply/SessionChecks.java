@@ -55,7 +55,7 @@ public final class SessionChecks implements SessionListener {
     private final long lastAtStart;
     private final boolean ignoresSessionData;
 
-    private final SessionOrder order = new SessionOrder();
+    private final OrderState order = new OrderState();
     private volatile boolean hasSessions;
     private volatile boolean hasSessionClient;
     private volatile Verdict verdict;

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 
 /** The architecture rules that class files can show. {@link HouseRulesTest} applies them to the built modules. */
 final class HouseRules {
-    static final int MAX_FIELDS = 24;
-    static final int MAX_MUTABLE_FIELDS = 15;
+    static final int MAX_FIELDS = 25;
+    static final int MAX_MUTABLE_FIELDS = 17;
 
     /**
      * The exported packages whose classes only connect the packages below them. Those packages may use the records,

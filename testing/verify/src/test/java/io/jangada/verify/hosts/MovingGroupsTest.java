@@ -55,7 +55,7 @@ final class MovingGroupsTest {
 
     /** The logs and their copies in memory still grow to their usual size in so short a run. */
     @Test
-    @Tag("slow")
+    @Tag("release")
     @Timeout(900)
     void twoRounds() throws Exception {
         run(Duration.ZERO, new Usage(16 << 20, 20, 12, 32 << 20));

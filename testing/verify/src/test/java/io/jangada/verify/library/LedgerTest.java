@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Grows, splits and shrinks the sharded ledger under load, while hosts and commands are killed. */
-@Tag("slow")
+@Tag("release")
 @Timeout(900)
 final class LedgerTest {
     private static final List<String> ACCOUNTS = List.of("ann", "bob", "eve", "ida", "max", "oda", "sam", "zoe");

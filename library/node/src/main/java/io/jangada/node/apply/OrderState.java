@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  * the session table, but starts at an entry that the state machine does not get. So the table asks for it before it is
  * used or stored. Only for the thread of the {@link Applier}, except where noted.
  */
-final class SessionOrder {
+final class OrderState {
     /** The longest wait of the first session for the upgrade, which needs an answer from each member. */
     private static final long HOLD_NANOS = 500_000_000;
 
