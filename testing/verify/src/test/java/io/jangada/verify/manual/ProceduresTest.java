@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the procedures of the manual on three members with TLS and users. The commands come from its pages. */
-@Tag("slow")
+@Tag("release")
 @Timeout(400)
 final class ProceduresTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
