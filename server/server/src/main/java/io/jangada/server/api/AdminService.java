@@ -1,7 +1,7 @@
 package io.jangada.server.api;
 
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.jangada.api.DiskStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
@@ -33,7 +33,6 @@ import io.jangada.etcd.admin.UsageResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.UsageQuery;
 import io.jangada.server.api.call.Backend;
-import io.jangada.server.api.call.RootCalls;
 import io.jangada.server.api.call.StoreReads;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.EtcdHeaders;
@@ -46,7 +45,6 @@ import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ProductVersion;
-import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.MembershipErrors;
 import io.jangada.server.net.ServerError;
@@ -62,28 +60,24 @@ import org.jspecify.annotations.Nullable;
  * The gRPC service for operations of Jangada's command line that the etcd API does not have. Error texts contain
  * advice.
  */
-final class AdminService extends AdminGrpc.AdminImplBase {
+final class AdminService {
     private final RaftNode<?> node;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
     private final AccessControl access;
-    private final RootCalls asRoot;
     private final EtcdHeaders headers;
-    private final ServerLimits limits;
     private final StoreReads reads;
     private final KeyUsage usage;
     private final KeyValueStore store;
     private final IndexQuota quota;
     private final @Nullable ArchiveThreads archive;
 
-    AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits, KeyUsage usage) {
+    AdminService(Backend backend, EtcdHeaders headers, KeyUsage usage) {
         this.node = backend.node();
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
         this.access = backend.access();
-        this.asRoot = new RootCalls(backend);
         this.headers = headers;
-        this.limits = limits;
         this.usage = usage;
         this.store = backend.store();
         this.archive = backend.archive();
@@ -91,9 +85,17 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         this.reads = new StoreReads(backend.readPool());
     }
 
-    @Override
-    public void state(StateRequest request, StreamObserver<StateResponse> observer) {
-        UnaryCall<StateResponse> call = UnaryCall.begin("state", observer, limits);
+    ServerServiceDefinition definition(Backend backend) {
+        return new ServiceMethods(backend, AdminGrpc.getServiceDescriptor())
+                .unary(AdminGrpc.getStateMethod(), "state", this::state)
+                .unary(AdminGrpc.getFullBackupMethod(), "full backup", this::fullBackup)
+                .unary(AdminGrpc.getUsageMethod(), "usage", this::usage)
+                .unary(AdminGrpc.getChangeMethod(), "membership change", this::change)
+                .unary(AdminGrpc.getTransferMethod(), "transfer", this::transfer)
+                .build();
+    }
+
+    void state(StateRequest request, UnaryCall<StateResponse> call) {
         reads.sendNow(call, StoreReads.whole(this::state));
     }
 
@@ -120,10 +122,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .build();
     }
 
-    @Override
-    public void fullBackup(FullBackupRequest request, StreamObserver<FullBackupResponse> observer) {
-        UnaryCall<FullBackupResponse> call = UnaryCall.begin("full backup", observer, limits);
-        asRoot.run(call, () -> {
+    void fullBackup(FullBackupRequest request, UnaryCall<FullBackupResponse> call) {
+        call.asRoot(() -> {
             if (!node.status().raft().leads()) {
                 throw new ServerException(ServerError.NOT_LEADER);
             }
@@ -162,26 +162,20 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .build();
     }
 
-    @Override
-    public void usage(UsageRequest request, StreamObserver<UsageResponse> observer) {
-        UnaryCall<UsageResponse> call = UnaryCall.begin("usage", observer, limits);
-        call.step(() -> {
-            UsageQuery query = UsageMessages.query(request);
-            call.concerns(query.range());
-            // Clients without the permission must not fill the queue.
-            access.require(call.caller(), query.range());
-            reads.sendLarge(call, meter -> {
-                // The scan can take most of the call's time, so a wait for memory must come before it.
-                meter.accept(UsageMessages.maxResponseBytes(query));
-                return UsageMessages.response(usage.measure(call.caller(), query, call.deadlineNanos()), headers);
-            });
+    void usage(UsageRequest request, UnaryCall<UsageResponse> call) {
+        UsageQuery query = UsageMessages.query(request);
+        call.concerns(query.range());
+        // Clients without the permission must not fill the queue.
+        access.require(call.caller(), query.range());
+        reads.sendLarge(call, meter -> {
+            // The scan can take most of the call's time, so a wait for memory must come before it.
+            meter.accept(UsageMessages.maxResponseBytes(query));
+            return UsageMessages.response(usage.measure(call.caller(), query, call.deadlineNanos()), headers);
         });
     }
 
-    @Override
-    public void change(ChangeRequest request, StreamObserver<ChangeResponse> observer) {
-        UnaryCall<ChangeResponse> call = UnaryCall.begin("membership change", observer, limits);
-        asRoot.run(call, () -> {
+    void change(ChangeRequest request, UnaryCall<ChangeResponse> call) {
+        call.asRoot(() -> {
             boolean adds =
                     switch (request.getKind()) {
                         case ADD_VOTER, ADD_LEARNER, REPLACE -> true;
@@ -244,12 +238,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         }
     }
 
-    @Override
-    public void transfer(TransferRequest request, StreamObserver<TransferResponse> observer) {
-        UnaryCall<TransferResponse> call = UnaryCall.begin("transfer", observer, limits);
-        asRoot.run(
-                call,
-                () -> call.replyAfter(
+    void transfer(TransferRequest request, UnaryCall<TransferResponse> call) {
+        call.asRoot(() -> call.replyAfter(
                         explained(membership.transfer(
                                 new NodeId(request.getTarget()), call.deadlineNanos(), call.eventLoop())),
                         leader -> TransferResponse.newBuilder()

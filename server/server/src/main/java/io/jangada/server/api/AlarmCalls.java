@@ -53,14 +53,14 @@ final class AlarmCalls {
         Alarm.Type type = Alarm.Type.valueOf(request.getAlarm().name());
         Alarm alarm = new Alarm(request.getMemberID(), type, "");
         // The store accepts this command without a user, so this member must know whether it needs one.
-        return commands.readBarrier(call)
+        return call.readBarrier()
                 .thenCompose(index -> commands.propose(new AlarmChangeRequest(true, alarm), call))
                 .thenApply(raised -> () -> List.of(encoded(alarm)));
     }
 
     /** Disarms all matching alarms. Member 0 and type NONE match every alarm, which is not so in etcd. */
     private CompletableFuture<Supplier<List<AlarmMember>>> disarm(AlarmRequest request, UnaryCall<?> call) {
-        return commands.readBarrier(call).thenCompose(index -> {
+        return call.readBarrier().thenCompose(index -> {
             List<Alarm> disarmed = store.alarms().stream()
                     .filter(alarm -> matches(alarm, request))
                     .toList();

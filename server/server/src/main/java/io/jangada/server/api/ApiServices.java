@@ -1,6 +1,5 @@
 package io.jangada.server.api;
 
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthGrpc;
 import io.jangada.etcd.admin.AdminGrpc;
@@ -19,7 +18,6 @@ import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.cluster.Rebuild;
-import io.jangada.server.config.ServerLimits;
 import io.jangada.server.measure.CallCounts;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
@@ -34,8 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gRPC services of one node. Each is created at its first call, because that loads hundreds of classes. Methods
- * that are not implemented return {@code Unimplemented}. Thread-safe.
+ * The gRPC services of one node. Each is created at its first call, because that loads hundreds of classes.
+ * Thread-safe.
  */
 public final class ApiServices implements GrpcServices.Source {
 
@@ -62,7 +60,6 @@ public final class ApiServices implements GrpcServices.Source {
     private final OpenStreams streams;
     private final KeyUsage usage;
     private final EtcdHeaders headers;
-    private final ServerLimits calls;
     private final Commands commands;
     private final Map<String, ServerServiceDefinition> created = new HashMap<>();
     private @Nullable WaitingClients waiting;
@@ -74,7 +71,6 @@ public final class ApiServices implements GrpcServices.Source {
         this.streams = streams;
         this.usage = usage;
         this.headers = new EtcdHeaders(backend.clusterView(), backend.node());
-        this.calls = backend.limits();
         this.commands = new Commands(backend);
     }
 
@@ -116,19 +112,17 @@ public final class ApiServices implements GrpcServices.Source {
     /** The standard services of gRPC have no checks, so a learner has them too. */
     private @Nullable ServerServiceDefinition create(String name) {
         return switch (name) {
-            case KVGrpc.SERVICE_NAME -> checked(new KvService(backend, commands, headers, calls).bindService());
-            case ClusterGrpc.SERVICE_NAME -> checked(new ClusterService(backend, headers, calls).bindService());
-            case MaintenanceGrpc.SERVICE_NAME ->
-                checked(new MaintenanceService(backend, headers, commands, calls).bindService());
-            case AdminGrpc.SERVICE_NAME -> checked(new AdminService(backend, headers, calls, usage).bindService());
-            case WatchGrpc.SERVICE_NAME -> checked(new WatchService(backend, headers, streams).bindService());
-            case LeaseGrpc.SERVICE_NAME ->
-                checked(new LeaseService(backend, headers, commands, calls, streams).bindService());
+            case KVGrpc.SERVICE_NAME -> new KvService(backend, commands, headers).definition(backend);
+            case ClusterGrpc.SERVICE_NAME -> new ClusterService(backend, headers).definition(backend);
+            case MaintenanceGrpc.SERVICE_NAME -> new MaintenanceService(backend, headers, commands).definition();
+            case AdminGrpc.SERVICE_NAME -> new AdminService(backend, headers, usage).definition(backend);
+            case WatchGrpc.SERVICE_NAME -> new WatchService(backend, headers, streams).definition();
+            case LeaseGrpc.SERVICE_NAME -> new LeaseService(backend, headers, commands, streams).definition();
             case LockGrpc.SERVICE_NAME ->
-                checked(new LockService(backend.store(), headers, commands, waiting(), calls).bindService());
+                new LockService(backend.store(), headers, commands, waiting()).definition(backend);
             case ElectionGrpc.SERVICE_NAME ->
-                checked(new ElectionService(backend, headers, commands, waiting(), calls, streams).bindService());
-            case AuthGrpc.SERVICE_NAME -> checked(new AuthService(backend, headers, commands, calls).bindService());
+                new ElectionService(backend, headers, commands, waiting(), streams).definition(backend);
+            case AuthGrpc.SERVICE_NAME -> new AuthService(backend, headers, commands).definition(backend);
             case HealthGrpc.SERVICE_NAME -> new HealthService(backend, streams).bindService();
             case ReflectionService.NAME, ReflectionService.FORMER_NAME ->
                 ReflectionService.of(
@@ -138,10 +132,6 @@ public final class ApiServices implements GrpcServices.Source {
                                 .toList());
             default -> null;
         };
-    }
-
-    private ServerServiceDefinition checked(ServerServiceDefinition service) {
-        return ServerInterceptors.intercept(service, new CallChecks(backend));
     }
 
     private WaitingClients waiting() {

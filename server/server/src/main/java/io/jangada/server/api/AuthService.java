@@ -1,7 +1,7 @@
 package io.jangada.server.api;
 
+import io.grpc.ServerServiceDefinition;
 import com.google.protobuf.MessageLite;
-import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.rpc.AuthDisableRequest;
 import io.jangada.etcd.rpc.AuthDisableResponse;
 import io.jangada.etcd.rpc.AuthEnableRequest;
@@ -62,11 +62,10 @@ import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** The Auth service: users, roles, permissions and tokens. */
-final class AuthService extends AuthGrpc.AuthImplBase {
+final class AuthService {
     private final AccessControl access;
     private final Passwords passwords;
     private final Logins logins;
@@ -76,7 +75,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private final ServerLimits limits;
     private final StoreReads reads;
 
-    AuthService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits) {
+    AuthService(Backend backend, EtcdHeaders headers, Commands commands) {
         this.access = backend.access();
         this.passwords =
                 new Passwords(backend.readPool().dedicated(), backend.requests().clock()::nanoTime, backend.budget());
@@ -84,28 +83,46 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         this.watch = backend.watch();
         this.headers = headers;
         this.commands = commands;
-        this.limits = limits;
+        this.limits = backend.limits();
         this.reads = new StoreReads(backend.readPool());
     }
 
-    @Override
-    public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> observer) {
-        UnaryCall<AuthenticateResponse> call = UnaryCall.beginWaiting("authenticate", observer, limits);
+    ServerServiceDefinition definition(Backend backend) {
+        return new ServiceMethods(backend, AuthGrpc.getServiceDescriptor())
+                .waiting(AuthGrpc.getAuthenticateMethod(), "authenticate", this::authenticate)
+                .unary(AuthGrpc.getAuthStatusMethod(), "auth status", this::authStatus)
+                .unary(AuthGrpc.getUserGetMethod(), "user get", this::userGet)
+                .unary(AuthGrpc.getUserListMethod(), "user list", this::userList)
+                .unary(AuthGrpc.getRoleGetMethod(), "role get", this::roleGet)
+                .unary(AuthGrpc.getRoleListMethod(), "role list", this::roleList)
+                .waiting(AuthGrpc.getUserAddMethod(), "user add", this::userAdd)
+                .waiting(AuthGrpc.getUserChangePasswordMethod(), "user passwd", this::userChangePassword)
+                .unary(AuthGrpc.getAuthEnableMethod(), "auth enable", this::authEnable)
+                .unary(AuthGrpc.getAuthDisableMethod(), "auth disable", this::authDisable)
+                .unary(AuthGrpc.getUserDeleteMethod(), "user delete", this::userDelete)
+                .unary(AuthGrpc.getUserGrantRoleMethod(), "user grant-role", this::userGrantRole)
+                .unary(AuthGrpc.getUserRevokeRoleMethod(), "user revoke-role", this::userRevokeRole)
+                .unary(AuthGrpc.getRoleAddMethod(), "role add", this::roleAdd)
+                .unary(AuthGrpc.getRoleDeleteMethod(), "role delete", this::roleDelete)
+                .unary(AuthGrpc.getRoleGrantPermissionMethod(), "role grant-permission", this::roleGrantPermission)
+                .unary(AuthGrpc.getRoleRevokePermissionMethod(), "role revoke-permission", this::roleRevokePermission)
+                .build();
+    }
+
+    void authenticate(AuthenticateRequest request, UnaryCall<AuthenticateResponse> call) {
         LoginConnection connection = LoginConnection.current();
-        call.step(() -> {
-            Passwords.requireShort(request.getName());
-            Passwords.requireShort(request.getPassword());
-            Supplier<CompletableFuture<String>> login = () -> logins.login(
-                    request.getName(),
-                    request.getPassword(),
-                    connection,
-                    call::whenCancelled,
-                    change -> commands.propose(change, Caller.SERVER, call.eventLoop()));
-            call.replyAfter(withCurrentUsers(login, call), token -> AuthenticateResponse.newBuilder()
-                    .setHeader(header())
-                    .setToken(token)
-                    .build());
-        });
+        Passwords.requireShort(request.getName());
+        Passwords.requireShort(request.getPassword());
+        Supplier<CompletableFuture<String>> login = () -> logins.login(
+                request.getName(),
+                request.getPassword(),
+                connection,
+                call::whenCancelled,
+                change -> commands.propose(change, Caller.SERVER, call.eventLoop()));
+        call.replyAfter(withCurrentUsers(login, call), token -> AuthenticateResponse.newBuilder()
+                .setHeader(header())
+                .setToken(token)
+                .build());
     }
 
     /**
@@ -114,7 +131,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
      */
     private CompletableFuture<String> withCurrentUsers(Supplier<CompletableFuture<String>> login, UnaryCall<?> call) {
         Supplier<CompletableFuture<String>> confirmed =
-                () -> commands.readBarrier(call).thenCompose(index -> login.get());
+                () -> call.readBarrier().thenCompose(index -> login.get());
         return watch.leaderKnown() ? confirmed.get() : login.get().exceptionallyCompose(failure -> confirmed.get());
     }
 
@@ -122,9 +139,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         return headers.at(commands.revision());
     }
 
-    @Override
-    public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> observer) {
-        read("auth status", observer, (state, caller) -> {
+    void authStatus(AuthStatusRequest request, UnaryCall<AuthStatusResponse> call) {
+        read(call, (state, caller) -> {
             if (!access.isStrict()) {
                 access.requireRoot(caller);
             }
@@ -136,9 +152,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         });
     }
 
-    @Override
-    public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> observer) {
-        read("user get", observer, (state, caller) -> {
+    void userGet(AuthUserGetRequest request, UnaryCall<AuthUserGetResponse> call) {
+        read(call, (state, caller) -> {
             if (!state.isEnabled() || !access.userOf(caller).name().equals(request.getName())) {
                 access.requireRoot(caller);
             }
@@ -153,9 +168,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         });
     }
 
-    @Override
-    public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> observer) {
-        read("user list", observer, (state, caller) -> {
+    void userList(AuthUserListRequest request, UnaryCall<AuthUserListResponse> call) {
+        read(call, (state, caller) -> {
             access.requireRoot(caller);
             return AuthUserListResponse.newBuilder()
                     .setHeader(header())
@@ -164,9 +178,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         });
     }
 
-    @Override
-    public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> observer) {
-        read("role get", observer, (state, caller) -> {
+    void roleGet(AuthRoleGetRequest request, UnaryCall<AuthRoleGetResponse> call) {
+        read(call, (state, caller) -> {
             if (!state.isEnabled() || !access.userOf(caller).roles().contains(request.getRole())) {
                 access.requireRoot(caller);
             }
@@ -183,9 +196,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         });
     }
 
-    @Override
-    public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> observer) {
-        read("role list", observer, (state, caller) -> {
+    void roleList(AuthRoleListRequest request, UnaryCall<AuthRoleListResponse> call) {
+        read(call, (state, caller) -> {
             access.requireRoot(caller);
             return AuthRoleListResponse.newBuilder()
                     .setHeader(header())
@@ -195,52 +207,40 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     /** Replies with the newest state. */
-    private <T extends MessageLite> void read(
-            String name, StreamObserver<T> observer, BiFunction<AuthState, Caller, T> answer) {
-        UnaryCall<T> call = UnaryCall.begin(name, observer, limits);
-        Function<LongConsumer, T> query = StoreReads.whole(() -> answer.apply(access.state(), call.caller()));
-        call.step(() -> call.after(commands.readBarrier(call), index -> reads.send(call, query)));
+    private <T extends MessageLite> void read(UnaryCall<T> call, BiFunction<AuthState, Caller, T> answer) {
+        call.whenCurrent(() -> reads.send(call, StoreReads.whole(() -> answer.apply(access.state(), call.caller()))));
     }
 
-    @Override
-    public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> observer) {
-        UnaryCall<AuthUserAddResponse> call = UnaryCall.beginWaiting("user add", observer, limits);
-        call.step(() -> {
-            access.requireRoot(call.caller());
-            Passwords.requireShort(request.getName());
-            boolean noPassword = request.getOptions().getNoPassword();
-            boolean given = !request.getPassword().isEmpty()
-                    || !request.getHashedPassword().isEmpty();
-            require(!noPassword || !given, ServerError.PASSWORD_AND_NO_PASSWORD);
-            CompletableFuture<String> hashed = noPassword
-                    ? CompletableFuture.completedFuture("")
-                    : hash(request.getPassword(), request.getHashedPassword(), call);
-            execute(
-                    call,
-                    hashed.thenApply(hash -> new AuthRequest.AddUser(request.getName(), hash)),
-                    header -> AuthUserAddResponse.newBuilder().setHeader(header).build());
-        });
+    void userAdd(AuthUserAddRequest request, UnaryCall<AuthUserAddResponse> call) {
+        access.requireRoot(call.caller());
+        Passwords.requireShort(request.getName());
+        boolean noPassword = request.getOptions().getNoPassword();
+        boolean given = !request.getPassword().isEmpty()
+                || !request.getHashedPassword().isEmpty();
+        require(!noPassword || !given, ServerError.PASSWORD_AND_NO_PASSWORD);
+        CompletableFuture<String> hashed = noPassword
+                ? CompletableFuture.completedFuture("")
+                : hash(request.getPassword(), request.getHashedPassword(), call);
+        execute(
+                call,
+                hashed.thenApply(hash -> new AuthRequest.AddUser(request.getName(), hash)),
+                header -> AuthUserAddResponse.newBuilder().setHeader(header).build());
     }
 
-    @Override
-    public void userChangePassword(
-            AuthUserChangePasswordRequest request, StreamObserver<AuthUserChangePasswordResponse> observer) {
-        UnaryCall<AuthUserChangePasswordResponse> call = UnaryCall.beginWaiting("user passwd", observer, limits);
-        call.step(() -> {
-            access.requireRoot(call.caller());
-            CompletableFuture<String> hashed = hash(request.getPassword(), request.getHashedPassword(), call);
-            execute(
-                    call,
-                    commands.readBarrier(call).thenCombine(hashed, (index, hash) -> {
-                        // The store would ignore the password of such a user.
-                        User user = access.state().users().get(request.getName());
-                        require(user == null || !user.passwordHash().isEmpty(), ServerError.USER_WITHOUT_PASSWORD);
-                        return new AuthRequest.ChangePassword(request.getName(), hash);
-                    }),
-                    header -> AuthUserChangePasswordResponse.newBuilder()
-                            .setHeader(header)
-                            .build());
-        });
+    void userChangePassword(AuthUserChangePasswordRequest request, UnaryCall<AuthUserChangePasswordResponse> call) {
+        access.requireRoot(call.caller());
+        CompletableFuture<String> hashed = hash(request.getPassword(), request.getHashedPassword(), call);
+        execute(
+                call,
+                call.readBarrier().thenCombine(hashed, (index, hash) -> {
+                    // The store would ignore the password of such a user.
+                    User user = access.state().users().get(request.getName());
+                    require(user == null || !user.passwordHash().isEmpty(), ServerError.USER_WITHOUT_PASSWORD);
+                    return new AuthRequest.ChangePassword(request.getName(), hash);
+                }),
+                header -> AuthUserChangePasswordResponse.newBuilder()
+                        .setHeader(header)
+                        .build());
     }
 
     private CompletableFuture<String> hash(String password, String hashed, UnaryCall<?> call) {
@@ -260,88 +260,61 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         }
     }
 
-    @Override
-    public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> observer) {
-        change(
-                "auth enable",
-                observer,
+    void authEnable(AuthEnableRequest request, UnaryCall<AuthEnableResponse> call) {
+        change(call,
                 () -> new AuthRequest.Enable(AccessControl.newTokenKey()),
                 header -> AuthEnableResponse.newBuilder().setHeader(header).build());
     }
 
-    @Override
-    public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> observer) {
-        change("auth disable", observer, () -> new AuthRequest.Disable(), header -> AuthDisableResponse.newBuilder()
+    void authDisable(AuthDisableRequest request, UnaryCall<AuthDisableResponse> call) {
+        change(call, () -> new AuthRequest.Disable(), header -> AuthDisableResponse.newBuilder()
                 .setHeader(header)
                 .build());
     }
 
-    @Override
-    public void userDelete(AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> observer) {
-        change(
-                "user delete",
-                observer,
+    void userDelete(AuthUserDeleteRequest request, UnaryCall<AuthUserDeleteResponse> call) {
+        change(call,
                 () -> new AuthRequest.DeleteUser(request.getName()),
                 header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
     }
 
-    @Override
-    public void userGrantRole(AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> observer) {
-        change(
-                "user grant-role",
-                observer,
+    void userGrantRole(AuthUserGrantRoleRequest request, UnaryCall<AuthUserGrantRoleResponse> call) {
+        change(call,
                 () -> new AuthRequest.GrantRole(request.getUser(), request.getRole()),
                 header ->
                         AuthUserGrantRoleResponse.newBuilder().setHeader(header).build());
     }
 
-    @Override
-    public void userRevokeRole(AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> observer) {
-        change(
-                "user revoke-role",
-                observer,
+    void userRevokeRole(AuthUserRevokeRoleRequest request, UnaryCall<AuthUserRevokeRoleResponse> call) {
+        change(call,
                 () -> new AuthRequest.RevokeRole(request.getName(), request.getRole()),
                 header -> AuthUserRevokeRoleResponse.newBuilder()
                         .setHeader(header)
                         .build());
     }
 
-    @Override
-    public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> observer) {
-        change(
-                "role add",
-                observer,
+    void roleAdd(AuthRoleAddRequest request, UnaryCall<AuthRoleAddResponse> call) {
+        change(call,
                 () -> new AuthRequest.AddRole(request.getName()),
                 header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
     }
 
-    @Override
-    public void roleDelete(AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> observer) {
-        change(
-                "role delete",
-                observer,
+    void roleDelete(AuthRoleDeleteRequest request, UnaryCall<AuthRoleDeleteResponse> call) {
+        change(call,
                 () -> new AuthRequest.DeleteRole(request.getRole()),
                 header -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
     }
 
-    @Override
-    public void roleGrantPermission(
-            AuthRoleGrantPermissionRequest request, StreamObserver<AuthRoleGrantPermissionResponse> observer) {
-        change(
-                "role grant-permission",
-                observer,
+    void roleGrantPermission(AuthRoleGrantPermissionRequest request, UnaryCall<AuthRoleGrantPermissionResponse> call) {
+        change(call,
                 () -> new AuthRequest.GrantPermission(request.getName(), PermissionMessages.decode(request)),
                 header -> AuthRoleGrantPermissionResponse.newBuilder()
                         .setHeader(header)
                         .build());
     }
 
-    @Override
-    public void roleRevokePermission(
-            AuthRoleRevokePermissionRequest request, StreamObserver<AuthRoleRevokePermissionResponse> observer) {
-        change(
-                "role revoke-permission",
-                observer,
+    void roleRevokePermission(AuthRoleRevokePermissionRequest request, UnaryCall<AuthRoleRevokePermissionResponse> call) {
+        change(call,
                 () -> new AuthRequest.RevokePermission(
                         request.getRole(), ByteStrings.of(request.getKey()), ByteStrings.of(request.getRangeEnd())),
                 header -> AuthRoleRevokePermissionResponse.newBuilder()
@@ -350,15 +323,9 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     private <T extends MessageLite> void change(
-            String name,
-            StreamObserver<T> observer,
-            Supplier<AuthRequest> request,
-            Function<ResponseHeader, T> answer) {
-        UnaryCall<T> call = UnaryCall.begin(name, observer, limits);
-        call.step(() -> {
-            access.requireRoot(call.caller());
-            execute(call, CompletableFuture.completedFuture(request.get()), answer);
-        });
+            UnaryCall<T> call, Supplier<AuthRequest> request, Function<ResponseHeader, T> answer) {
+        access.requireRoot(call.caller());
+        execute(call, CompletableFuture.completedFuture(request.get()), answer);
     }
 
     private <T extends MessageLite> void execute(

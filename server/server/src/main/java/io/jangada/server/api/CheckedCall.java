@@ -20,14 +20,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a call to its service when the store {@linkplain Rebuild may answer}. If a single request is
- * {@linkplain Refusals refused by a stale state}, the service gets it a second time. Used on the event loop of the
- * connection.
+ * Passes a call through the {@link Gate} to its service. The call waits while the store {@linkplain Rebuild may not
+ * answer}. If a single request is {@linkplain Refusals refused by a stale state}, it gets a second attempt. Used on the
+ * event loop of the connection.
  */
 final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final IncomingCall context = IncomingCall.current();
     private final ServerCallHandler<Q, A> handler;
-    private final CallChecks checks;
+    private final Gate gate;
     private final Backend backend;
     private final boolean single;
 
@@ -42,35 +42,42 @@ final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private boolean halfClosed;
     private boolean closed;
 
-    CheckedCall(ServerCall<Q, A> call, ServerCallHandler<Q, A> handler, CallChecks checks, Backend backend) {
+    CheckedCall(ServerCall<Q, A> call, ServerCallHandler<Q, A> handler, Gate gate, Backend backend) {
         super(call);
         this.handler = handler;
-        this.checks = checks;
+        this.gate = gate;
         this.backend = backend;
         this.single = call.getMethodDescriptor().getType().clientSendsOneMessage();
     }
 
     /** Returns the listener for the connection. */
     Listener<Q> begin() {
-        if (!single && !isRejectedByLearner(null)) {
-            whenRebuilt(this::startStream);
+        if (!single) {
+            attempt(null);
         }
         return new Events();
     }
 
-    private boolean isRejectedByLearner(@Nullable Q request) {
-        // Installers use a new voter as soon as it is healthy, which can be a moment before its promotion.
-        if (backend.clusterView().staysLearner() && (request == null || !LearnerRules.isAllowed(request))) {
-            end(LearnerRules.errorFor(context, getMethodDescriptor()).status());
+    /** Starts the service with the only request, or with null for a stream of requests. */
+    private void attempt(@Nullable Q request) {
+        anyAlarm = !backend.store().alarms().isEmpty();
+        Status error = gate.errorFor(context, getMethodDescriptor(), request);
+        if (error != null && ServerError.REBUILDING.text().equals(error.getDescription())) {
+            whenRebuilt(request);
+        } else if (error != null) {
+            close(error, new Metadata());
+        } else if (request == null) {
+            startStream();
+        } else {
+            Listener<Q> started = handler.startCall(this, new Metadata());
+            service = started;
+            started.onReady();
+            started.onMessage(request);
+            started.onHalfClose();
         }
-        return closed;
     }
 
-    private void whenRebuilt(Runnable start) {
-        if (backend.rebuild().mayAnswer()) {
-            start.run();
-            return;
-        }
+    private void whenRebuilt(@Nullable Q request) {
         Duration timeout = Duration.ofNanos(
                 UnaryCall.deadlineOf(context, backend.limits(), context.nanoTime()) - context.nanoTime());
         after(
@@ -78,7 +85,7 @@ final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
                         .until(() -> closed || backend.rebuild().mayAnswer(), timeout),
                 () -> {
                     if (backend.rebuild().mayAnswer()) {
-                        start.run();
+                        attempt(request);
                     } else {
                         end((backend.watch().leaderKnown() ? ServerError.REBUILDING : ServerError.NO_LEADER).status());
                     }
@@ -116,25 +123,6 @@ final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         context.setSuspended(false);
     }
 
-    private void attempt(Q request) {
-        anyAlarm = !backend.store().alarms().isEmpty();
-        if (isAllowed(request)) {
-            Listener<Q> started = handler.startCall(this, new Metadata());
-            service = started;
-            started.onReady();
-            started.onMessage(request);
-            started.onHalfClose();
-        }
-    }
-
-    private boolean isAllowed(Q message) {
-        Status error = checks.errorFor(getMethodDescriptor(), message);
-        if (error != null) {
-            close(error, new Metadata());
-        }
-        return error == null;
-    }
-
     @Override
     public void sendMessage(A message) {
         repeatable = null;
@@ -153,8 +141,8 @@ final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             service.onComplete();
         }
         service = null;
-        boolean local = LearnerRules.isAllowed(request) || request instanceof MemberListRequest;
-        after(Refusals.confirm(backend, context, status, local), () -> whenRebuilt(() -> attempt(request)));
+        boolean local = Gate.isForLearners(request) || request instanceof MemberListRequest;
+        after(Refusals.confirm(backend, context, status, local), () -> attempt(request));
     }
 
     private void end(Status status) {
@@ -165,15 +153,16 @@ final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final class Events extends Listener<Q> {
         @Override
         public void onMessage(Q message) {
-            if (!single) {
-                if (service != null && isAllowed(message)) {
-                    service.onMessage(message);
-                }
-            } else if (checks.needsNoStore(message)) {
-                attempt(message);
-            } else if (!isRejectedByLearner(message)) {
+            if (single) {
                 repeatable = message;
-                whenRebuilt(() -> attempt(message));
+                attempt(message);
+            } else if (service != null) {
+                Status error = gate.errorFor(context, getMethodDescriptor(), message);
+                if (error == null) {
+                    service.onMessage(message);
+                } else {
+                    end(error);
+                }
             }
         }
 

@@ -1,7 +1,7 @@
 package io.jangada.server.api;
 
+import io.grpc.ServerServiceDefinition;
 import com.google.protobuf.MessageLite;
-import io.grpc.stub.StreamObserver;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.etcd.rpc.ClusterGrpc;
@@ -16,52 +16,48 @@ import io.jangada.etcd.rpc.MemberRemoveRequest;
 import io.jangada.etcd.rpc.MemberRemoveResponse;
 import io.jangada.etcd.rpc.MemberUpdateRequest;
 import io.jangada.etcd.rpc.MemberUpdateResponse;
-import io.jangada.kv.model.KvResponse;
 import io.jangada.server.api.call.Backend;
-import io.jangada.server.api.call.RootCalls;
 import io.jangada.server.api.call.StoreReads;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.EtcdHeaders;
-import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
-import io.jangada.server.config.ServerLimits;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The Cluster service: lists the members and changes them. Learners reject its calls ({@link LearnerRules}). */
-final class ClusterService extends ClusterGrpc.ClusterImplBase {
+/** The Cluster service: lists the members and changes them. Learners reject its calls ({@link Gate}). */
+final class ClusterService {
     private final ClusterView clusterView;
-    private final ClusterRequests<KvResponse> requests;
     private final MembershipRequests membership;
-    private final RootCalls asRoot;
     private final EtcdHeaders headers;
-    private final ServerLimits limits;
     private final StoreReads reads;
 
-    ClusterService(Backend backend, EtcdHeaders headers, ServerLimits limits) {
+    ClusterService(Backend backend, EtcdHeaders headers) {
         this.clusterView = backend.clusterView();
-        this.requests = backend.requests();
         this.membership = backend.membership();
-        this.asRoot = new RootCalls(backend);
         this.headers = headers;
-        this.limits = limits;
         this.reads = new StoreReads(backend.readPool());
     }
 
-    @Override
-    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
-        UnaryCall<MemberListResponse> call = UnaryCall.begin("member list", observer, limits);
+    ServerServiceDefinition definition(Backend backend) {
+        return new ServiceMethods(backend, ClusterGrpc.getServiceDescriptor())
+                .unary(ClusterGrpc.getMemberListMethod(), "member list", this::memberList)
+                .unary(ClusterGrpc.getMemberAddMethod(), "member add", this::memberAdd)
+                .unary(ClusterGrpc.getMemberRemoveMethod(), "member remove", this::memberRemove)
+                .unary(ClusterGrpc.getMemberUpdateMethod(), "member update", this::memberUpdate)
+                .unary(ClusterGrpc.getMemberPromoteMethod(), "member promote", this::memberPromote)
+                .build();
+    }
+
+    void memberList(MemberListRequest request, UnaryCall<MemberListResponse> call) {
         if (!request.getLinearizable()) {
             reads.sendNow(call, StoreReads.whole(this::list));
             return;
         }
-        call.step(() -> call.after(
-                requests.readBarrier(call.deadlineNanos(), call.eventLoop()),
-                index -> reads.send(call, StoreReads.whole(this::list))));
+        call.whenCurrent(() -> reads.send(call, StoreReads.whole(this::list)));
     }
 
     private MemberListResponse list() {
@@ -75,10 +71,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
      * Adds a member and completes when the new membership is committed. A new voter is started later and votes only
      * after it has received the state.
      */
-    @Override
-    public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
-        UnaryCall<MemberAddResponse> call = UnaryCall.begin("member add", observer, limits);
-        asRoot.run(call, () -> {
+    void memberAdd(MemberAddRequest request, UnaryCall<MemberAddResponse> call) {
+        call.asRoot(() -> {
             List<HttpUrl> urls = MemberChanges.peerUrls(request.getPeerURLsList());
             MemberAddress address = new MemberAddress("", urls, List.of());
             NodeId id = MemberChanges.newIdentity();
@@ -96,9 +90,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         });
     }
 
-    @Override
-    public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> observer) {
-        UnaryCall<MemberRemoveResponse> call = UnaryCall.begin("member remove", observer, limits);
+    void memberRemove(MemberRemoveRequest request, UnaryCall<MemberRemoveResponse> call) {
         NodeId id = new NodeId(request.getID());
         change(call, now -> MemberChanges.remove(now.membership(), id), () -> MemberRemoveResponse.newBuilder()
                 .setHeader(headers.at(0))
@@ -106,9 +98,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .build());
     }
 
-    @Override
-    public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> observer) {
-        UnaryCall<MemberUpdateResponse> call = UnaryCall.begin("member update", observer, limits);
+    void memberUpdate(MemberUpdateRequest request, UnaryCall<MemberUpdateResponse> call) {
         NodeId id = new NodeId(request.getID());
         change(
                 call,
@@ -119,9 +109,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .build());
     }
 
-    @Override
-    public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> observer) {
-        UnaryCall<MemberPromoteResponse> call = UnaryCall.begin("member promote", observer, limits);
+    void memberPromote(MemberPromoteRequest request, UnaryCall<MemberPromoteResponse> call) {
         NodeId id = new NodeId(request.getID());
         change(call, now -> MemberChanges.promote(now.membership(), id), () -> MemberPromoteResponse.newBuilder()
                 .setHeader(headers.at(0))
@@ -130,9 +118,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     private <T extends MessageLite> void change(UnaryCall<T> call, MembershipRequests.Plan plan, Supplier<T> answer) {
-        asRoot.run(
-                call,
-                () -> reads.sendAfterChange(
+        call.asRoot(() -> reads.sendAfterChange(
                         call, membership.change(plan, call.deadlineNanos(), call.eventLoop()), now -> answer.get()));
     }
 

@@ -151,10 +151,4 @@ final class Commands {
     long revision() {
         return store.revision();
     }
-
-    /** Returns a future that completes when this member's store is recent enough for a linearizable read. */
-    CompletableFuture<Long> readBarrier(UnaryCall<?> call) {
-        call.enter(CallStage.CONFIRM);
-        return requests.readBarrier(call.deadlineNanos(), call.eventLoop());
-    }
 }

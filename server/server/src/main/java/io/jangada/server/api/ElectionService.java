@@ -1,5 +1,7 @@
 package io.jangada.server.api;
 
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -36,7 +38,6 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
 import io.jangada.server.cluster.Rebuild;
-import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.Limit;
@@ -47,7 +48,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The Election service: clients elect one of them, whose leadership ends with its lease. */
-final class ElectionService extends ElectionGrpc.ElectionImplBase {
+final class ElectionService {
     // Clients compare these texts, and the code UNKNOWN, which etcd sends.
     private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
     private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
@@ -61,7 +62,6 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private final Commands commands;
     private final WaitingLine line;
     private final WaitingClients waiting;
-    private final ServerLimits limits;
     private final StoreReads responses;
     private final OpenStreams streams;
 
@@ -70,7 +70,6 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
             EtcdHeaders headers,
             Commands commands,
             WaitingClients waiting,
-            ServerLimits limits,
             OpenStreams streams) {
         this.store = backend.store();
         this.access = backend.access();
@@ -79,16 +78,23 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         this.commands = commands;
         this.line = waiting.line();
         this.waiting = waiting;
-        this.limits = limits;
         this.responses = new StoreReads(backend.readPool());
         this.streams = streams;
     }
 
-    @Override
-    public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> observer) {
-        UnaryCall<CampaignResponse> call = UnaryCall.beginWaiting("campaign", observer, limits);
+    ServerServiceDefinition definition(Backend backend) {
+        return new ServiceMethods(backend, ElectionGrpc.getServiceDescriptor())
+                .waiting(ElectionGrpc.getCampaignMethod(), "campaign", this::campaign)
+                .unary(ElectionGrpc.getProclaimMethod(), "proclaim", this::proclaim)
+                .unary(ElectionGrpc.getResignMethod(), "resign", this::resign)
+                .unary(ElectionGrpc.getLeaderMethod(), "leader", this::leader)
+                .stream(ElectionGrpc.getObserveMethod(), ServerCalls.asyncServerStreamingCall(this::observe))
+                .build();
+    }
+
+    void campaign(CampaignRequest request, UnaryCall<CampaignResponse> call) {
         Bytes name = ByteStrings.of(request.getName());
-        call.step(() -> call.replyAfter(
+        call.replyAfter(
                 withCodesOfEtcd(waiting.enter(name, request.getLease(), ByteStrings.of(request.getValue()), call)),
                 place -> CampaignResponse.newBuilder()
                         .setHeader(headers.at(store.revision()))
@@ -97,13 +103,11 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                                 .setKey(ByteStrings.of(place.key()))
                                 .setRev(place.createdAt())
                                 .setLease(place.lease()))
-                        .build()));
+                        .build());
     }
 
-    @Override
-    public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> observer) {
-        UnaryCall<ProclaimResponse> call = UnaryCall.begin("proclaim", observer, limits);
-        call.step(() -> call.replyAfter(
+    void proclaim(ProclaimRequest request, UnaryCall<ProclaimResponse> call) {
+        call.replyAfter(
                 withCodesOfEtcd(line.replace(place(request.getLeader()), ByteStrings.of(request.getValue()), call)),
                 replaced -> {
                     if (!replaced) {
@@ -112,17 +116,15 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                     return ProclaimResponse.newBuilder()
                             .setHeader(headers.at(store.revision()))
                             .build();
-                }));
+                });
     }
 
-    @Override
-    public void resign(ResignRequest request, StreamObserver<ResignResponse> observer) {
-        UnaryCall<ResignResponse> call = UnaryCall.begin("resign", observer, limits);
-        call.step(() -> call.replyAfter(
+    void resign(ResignRequest request, UnaryCall<ResignResponse> call) {
+        call.replyAfter(
                 line.leave(placeWithLease(request.getLeader()), call.caller(), call.eventLoop()),
                 left -> ResignResponse.newBuilder()
                         .setHeader(headers.at(store.revision()))
-                        .build()));
+                        .build());
     }
 
     private static <T> CompletableFuture<T> withCodesOfEtcd(CompletableFuture<T> outcome) {
@@ -158,9 +160,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 + " does not match leader.key. Send the leader that Campaign has returned"));
     }
 
-    @Override
-    public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
-        UnaryCall<LeaderResponse> call = UnaryCall.begin("leader", observer, limits);
+    void leader(LeaderRequest request, UnaryCall<LeaderResponse> call) {
         Bytes prefix = WaitingLine.prefix(ByteStrings.of(request.getName()));
         Function<LongConsumer, LeaderResponse> query = meter -> {
             KeyValue first = access.read(call.caller(), all(prefix), () -> line.first(prefix, meter));
@@ -169,7 +169,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
             }
             return response(first);
         };
-        call.step(() -> call.after(commands.readBarrier(call), index -> responses.send(call, query)));
+        call.whenCurrent(() -> responses.send(call, query));
     }
 
     private static RangeRequest all(Bytes prefix) {
@@ -183,8 +183,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 .build();
     }
 
-    @Override
-    public void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
+    void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
         Bytes prefix = WaitingLine.prefix(ByteStrings.of(request.getName()));
         StandingPermission permission;
         try {

@@ -1,8 +1,8 @@
 package io.jangada.server.api;
 
+import io.grpc.ServerServiceDefinition;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.CompactionResponse;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
@@ -33,7 +33,6 @@ import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.RequestDecoder;
 import io.jangada.server.api.message.ResponseEncoder;
 import io.jangada.server.auth.AccessControl;
-import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ExplainedException;
@@ -47,7 +46,7 @@ import java.util.function.LongConsumer;
  *
  * <p>Handlers run on event loops and never block. Single keys are read on the event loop, ranges on other threads.
  */
-final class KvService extends KVGrpc.KVImplBase {
+final class KvService {
     private static final int MAX_KEYS_ON_EVENT_LOOP = 8;
 
     /**
@@ -59,7 +58,6 @@ final class KvService extends KVGrpc.KVImplBase {
     /** The same limit applies to the values that a write compares on every member. A range counts as this many. */
     private static final int RANGE_VALUES = 50;
 
-    private final ClusterRequests<KvResponse> requests;
     private final KeyValueStore store;
     private final EtcdHeaders headers;
     private final ResponseEncoder encoder;
@@ -68,90 +66,84 @@ final class KvService extends KVGrpc.KVImplBase {
     private final ServerLimits limits;
     private final Commands commands;
 
-    KvService(Backend backend, Commands commands, EtcdHeaders headers, ServerLimits limits) {
-        this.requests = backend.requests();
+    KvService(Backend backend, Commands commands, EtcdHeaders headers) {
         this.store = backend.store();
         this.headers = headers;
         this.encoder = new ResponseEncoder(headers);
         this.reads = new StoreReads(backend.readPool());
         this.access = backend.access();
-        this.limits = limits;
+        this.limits = backend.limits();
         this.commands = commands;
     }
 
-    @Override
-    public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-        UnaryCall<PutResponse> call = UnaryCall.begin("put", observer, limits);
-        call.step(() -> write(call, RequestDecoder.put(request), encoder::put));
+    ServerServiceDefinition definition(Backend backend) {
+        return new ServiceMethods(backend, KVGrpc.getServiceDescriptor())
+                .unary(KVGrpc.getPutMethod(), "put", this::put)
+                .unary(KVGrpc.getDeleteRangeMethod(), "delete", this::deleteRange)
+                .unary(KVGrpc.getCompactMethod(), "compact", this::compact)
+                .unary(KVGrpc.getRangeMethod(), "range", this::range)
+                .unary(KVGrpc.getRangeStreamMethod(), "range stream", this::rangeStream)
+                .unary(KVGrpc.getTxnMethod(), "txn", this::txn)
+                .build();
     }
 
-    @Override
-    public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> observer) {
-        UnaryCall<DeleteRangeResponse> call = UnaryCall.begin("delete", observer, limits);
-        call.step(() -> write(call, RequestDecoder.deleteRange(request), encoder::deleteRange));
+    void put(PutRequest request, UnaryCall<PutResponse> call) {
+        write(call, RequestDecoder.put(request), encoder::put);
     }
 
-    @Override
-    public void compact(CompactionRequest request, StreamObserver<CompactionResponse> observer) {
-        UnaryCall<CompactionResponse> call = UnaryCall.begin("compact", observer, limits);
-        call.step(() -> {
-            CompactRequest compact = RequestDecoder.compact(request);
-            CompletableFuture<KvResponse> done = propose(call, compact);
-            if (compact.physical()) {
-                done = done.thenCompose(logical -> logical instanceof KvResponse.Refused
-                        ? CompletableFuture.completedFuture(logical)
-                        : store.physicalCompaction(compact.revision()).thenApply(unused -> logical));
-            }
-            replyAfter(call, done, encoder::compact);
-        });
+    void deleteRange(DeleteRangeRequest request, UnaryCall<DeleteRangeResponse> call) {
+        write(call, RequestDecoder.deleteRange(request), encoder::deleteRange);
     }
 
-    @Override
-    public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
-        UnaryCall<RangeResponse> call = UnaryCall.begin("range", observer, limits);
-        call.step(() -> {
-            io.jangada.kv.model.RangeRequest range = RequestDecoder.range(request);
-            call.concerns(range);
-            RequestRules.check(range);
-            Function<LongConsumer, RangeResponse> query = query(call, range);
-            if (range.rangeEnd().isEmpty()) {
-                read(call, range.serializable(), () -> call.onEventLoop(() -> reads.sendNow(call, query)));
-            } else if (range.isInKeyOrder() && call.canStream()) {
-                read(
-                        call,
-                        range.serializable(),
-                        () -> reads.sendRange(
-                                call, query, Framing.ONE_MESSAGE, range, part -> openScan(call, part), headers));
-            } else {
-                read(call, range.serializable(), () -> reads.send(call, query));
-            }
-        });
+    void compact(CompactionRequest request, UnaryCall<CompactionResponse> call) {
+        CompactRequest compact = RequestDecoder.compact(request);
+        CompletableFuture<KvResponse> done = propose(call, compact);
+        if (compact.physical()) {
+            done = done.thenCompose(logical -> logical instanceof KvResponse.Refused
+                    ? CompletableFuture.completedFuture(logical)
+                    : store.physicalCompaction(compact.revision()).thenApply(unused -> logical));
+        }
+        replyAfter(call, done, encoder::compact);
     }
 
-    /** Sends a small range as one message, and a large one in parts. All parts show the same revision. */
-    @Override
-    public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> observer) {
-        UnaryCall<RangeStreamResponse> call = UnaryCall.begin("range stream", observer, limits);
-        call.step(() -> {
-            io.jangada.kv.model.RangeRequest range = RequestDecoder.range(request);
-            call.concerns(range);
-            RequestRules.check(range);
-            if (!range.isInKeyOrder()) {
-                throw notInStreams("custom sort orders");
-            }
-            if (hasRevisionFilter(request)) {
-                throw notInStreams("revision filters");
-            }
-            Function<LongConsumer, RangeStreamResponse> query = query(call, range)
-                    .andThen(whole -> RangeStreamResponse.newBuilder()
-                            .setRangeResponse(whole)
-                            .build());
+    void range(RangeRequest request, UnaryCall<RangeResponse> call) {
+        io.jangada.kv.model.RangeRequest range = RequestDecoder.range(request);
+        call.concerns(range);
+        RequestRules.check(range);
+        Function<LongConsumer, RangeResponse> query = query(call, range);
+        if (range.rangeEnd().isEmpty()) {
+            read(call, range.serializable(), () -> call.onEventLoop(() -> reads.sendNow(call, query)));
+        } else if (range.isInKeyOrder() && call.canStream()) {
             read(
                     call,
                     range.serializable(),
                     () -> reads.sendRange(
-                            call, query, Framing.MESSAGE_PER_PART, range, part -> openScan(call, part), headers));
-        });
+                            call, query, Framing.ONE_MESSAGE, range, part -> openScan(call, part), headers));
+        } else {
+            read(call, range.serializable(), () -> reads.send(call, query));
+        }
+    }
+
+    /** Sends a small range as one message, and a large one in parts. All parts show the same revision. */
+    void rangeStream(RangeRequest request, UnaryCall<RangeStreamResponse> call) {
+        io.jangada.kv.model.RangeRequest range = RequestDecoder.range(request);
+        call.concerns(range);
+        RequestRules.check(range);
+        if (!range.isInKeyOrder()) {
+            throw notInStreams("custom sort orders");
+        }
+        if (hasRevisionFilter(request)) {
+            throw notInStreams("revision filters");
+        }
+        Function<LongConsumer, RangeStreamResponse> query = query(call, range)
+                .andThen(whole -> RangeStreamResponse.newBuilder()
+                        .setRangeResponse(whole)
+                        .build());
+        read(
+                call,
+                range.serializable(),
+                () -> reads.sendRange(
+                        call, query, Framing.MESSAGE_PER_PART, range, part -> openScan(call, part), headers));
     }
 
     private static boolean hasRevisionFilter(RangeRequest request) {
@@ -170,30 +162,26 @@ final class KvService extends KVGrpc.KVImplBase {
         return meter -> access.read(call.caller(), range, () -> encoder.range(store.range(range, meter)));
     }
 
-    @Override
-    public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
-        UnaryCall<TxnResponse> call = UnaryCall.begin("txn", observer, limits);
-        call.step(() -> {
-            io.jangada.kv.model.TxnRequest txn = RequestDecoder.txn(request);
-            boolean readOnly = TxnRequests.isReadOnly(txn);
-            int cost = Math.max(TxnRequests.scans(txn), readOnly ? 0 : TxnRequests.comparedValues(txn, RANGE_VALUES));
-            if (cost > Math.max(MAX_SCANS, limits.maxTxnOps())) {
-                throw new KvException(KvError.TOO_MANY_OPS);
-            }
-            if (readOnly) {
-                call.concerns(txn);
-                RequestRules.check(txn, limits.maxTxnOps());
-                read(
-                        call,
-                        TxnRequests.isSerializable(txn),
-                        () -> reads.send(
-                                call,
-                                meter -> access.read(
-                                        call.caller(), txn, () -> encoder.txn(store.readOnlyTxn(txn, meter)))));
-            } else {
-                write(call, txn, encoder::txn);
-            }
-        });
+    void txn(TxnRequest request, UnaryCall<TxnResponse> call) {
+        io.jangada.kv.model.TxnRequest txn = RequestDecoder.txn(request);
+        boolean readOnly = TxnRequests.isReadOnly(txn);
+        int cost = Math.max(TxnRequests.scans(txn), readOnly ? 0 : TxnRequests.comparedValues(txn, RANGE_VALUES));
+        if (cost > Math.max(MAX_SCANS, limits.maxTxnOps())) {
+            throw new KvException(KvError.TOO_MANY_OPS);
+        }
+        if (readOnly) {
+            call.concerns(txn);
+            RequestRules.check(txn, limits.maxTxnOps());
+            read(
+                    call,
+                    TxnRequests.isSerializable(txn),
+                    () -> reads.send(
+                            call,
+                            meter -> access.read(
+                                    call.caller(), txn, () -> encoder.txn(store.readOnlyTxn(txn, meter)))));
+        } else {
+            write(call, txn, encoder::txn);
+        }
     }
 
     /** Opens a range and then checks the permission, so that it also covers the newest data. */
@@ -274,8 +262,7 @@ final class KvService extends KVGrpc.KVImplBase {
         if (serializable) {
             here.run();
         } else {
-            call.enter(CallStage.CONFIRM);
-            call.after(requests.readBarrier(call.deadlineNanos(), call.eventLoop()), index -> here.run());
+            call.whenCurrent(here);
         }
     }
 }

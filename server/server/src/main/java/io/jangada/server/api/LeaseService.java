@@ -1,5 +1,7 @@
 package io.jangada.server.api;
 
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import com.google.protobuf.MessageLite;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.rpc.LeaseGrantResponse;
@@ -28,7 +30,6 @@ import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
-import io.jangada.server.config.ServerLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,54 +41,53 @@ import org.jspecify.annotations.Nullable;
  * The Lease service. Grants, renewals and revocations are commands, so any member can execute them. Every member knows
  * the remaining times.
  */
-final class LeaseService extends LeaseGrpc.LeaseImplBase {
+final class LeaseService {
     private final Backend backend;
     private final KeyValueStore store;
     private final AccessControl access;
     private final EtcdHeaders headers;
     private final Commands commands;
-    private final ServerLimits limits;
     private final StoreReads reads;
     private final OpenStreams streams;
 
-    LeaseService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits, OpenStreams streams) {
+    LeaseService(Backend backend, EtcdHeaders headers, Commands commands, OpenStreams streams) {
         this.backend = backend;
         this.store = backend.store();
         this.access = backend.access();
         this.headers = headers;
         this.commands = commands;
-        this.limits = limits;
         this.reads = new StoreReads(backend.readPool());
         this.streams = streams;
     }
 
-    @Override
-    public void leaseGrant(io.jangada.etcd.rpc.LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
-        UnaryCall<LeaseGrantResponse> call = UnaryCall.begin("lease grant", observer, limits);
-        call.step(() -> {
-            LeaseGrantRequest grant = commands.grant(request.getID(), request.getTTL());
-            call.replyAfter(commands.propose(grant, call), granted -> LeaseGrantResponse.newBuilder()
-                    .setHeader(headers.at(granted.revision()))
-                    .setID(grant.id())
-                    .setTTL(grant.ttlSeconds())
-                    .build());
-        });
+    ServerServiceDefinition definition() {
+        return new ServiceMethods(backend, LeaseGrpc.getServiceDescriptor())
+                .unary(LeaseGrpc.getLeaseGrantMethod(), "lease grant", this::leaseGrant)
+                .unary(LeaseGrpc.getLeaseRevokeMethod(), "lease revoke", this::leaseRevoke)
+                .unary(LeaseGrpc.getLeaseTimeToLiveMethod(), "lease timetolive", this::leaseTimeToLive)
+                .unary(LeaseGrpc.getLeaseLeasesMethod(), "lease list", this::leaseLeases)
+                .stream(LeaseGrpc.getLeaseKeepAliveMethod(), ServerCalls.asyncBidiStreamingCall(this::leaseKeepAlive))
+                .build();
     }
 
-    @Override
-    public void leaseRevoke(
-            io.jangada.etcd.rpc.LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> observer) {
-        UnaryCall<LeaseRevokeResponse> call = UnaryCall.begin("lease revoke", observer, limits);
-        call.step(() -> call.replyAfter(
+    void leaseGrant(io.jangada.etcd.rpc.LeaseGrantRequest request, UnaryCall<LeaseGrantResponse> call) {
+        LeaseGrantRequest grant = commands.grant(request.getID(), request.getTTL());
+        call.replyAfter(commands.propose(grant, call), granted -> LeaseGrantResponse.newBuilder()
+                .setHeader(headers.at(granted.revision()))
+                .setID(grant.id())
+                .setTTL(grant.ttlSeconds())
+                .build());
+    }
+
+    void leaseRevoke(io.jangada.etcd.rpc.LeaseRevokeRequest request, UnaryCall<LeaseRevokeResponse> call) {
+        call.replyAfter(
                 commands.propose(new LeaseRevokeRequest(request.getID(), LeaseRevokeRequest.ANY), call),
                 revoked -> LeaseRevokeResponse.newBuilder()
                         .setHeader(headers.at(revoked.revision()))
-                        .build()));
+                        .build());
     }
 
-    @Override
-    public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
-        UnaryCall<LeaseTimeToLiveResponse> call = UnaryCall.begin("lease timetolive", observer, limits);
+    void leaseTimeToLive(LeaseTimeToLiveRequest request, UnaryCall<LeaseTimeToLiveResponse> call) {
         read(call, meter -> timeToLive(request, call.caller(), meter));
     }
 
@@ -113,9 +113,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         return response.build();
     }
 
-    @Override
-    public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
-        UnaryCall<LeaseLeasesResponse> call = UnaryCall.begin("lease list", observer, limits);
+    void leaseLeases(LeaseLeasesRequest request, UnaryCall<LeaseLeasesResponse> call) {
         read(call, meter -> {
             if (access.isStrict()) {
                 access.requireRoot(call.caller());
@@ -132,14 +130,13 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     /** Replies with a linearizable read, which is not done on the event loop because it can be large. */
     private <T extends MessageLite> void read(UnaryCall<T> call, Function<LongConsumer, T> query) {
-        call.step(() -> call.after(commands.readBarrier(call), index -> {
+        call.whenCurrent(() -> {
             access.requireUser(call.caller());
             reads.send(call, query);
-        }));
+        });
     }
 
-    @Override
-    public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> observer) {
+    StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> observer) {
         return new KeepAliveStream(observer).begin();
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.server.api;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
+import io.jangada.server.api.call.Backend;
 import io.jangada.etcd.lock.LockGrpc;
 import io.jangada.etcd.lock.LockRequest;
 import io.jangada.etcd.lock.LockResponse;
@@ -12,42 +13,42 @@ import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.ByteStrings;
 import io.jangada.server.api.message.EtcdHeaders;
-import io.jangada.server.config.ServerLimits;
 
 /** The Lock service: locks that end with the lease of their owner. */
-final class LockService extends LockGrpc.LockImplBase {
+final class LockService {
     private final KeyValueStore store;
     private final EtcdHeaders headers;
     private final Commands commands;
     private final WaitingClients waiting;
-    private final ServerLimits limits;
 
     LockService(
-            KeyValueStore store, EtcdHeaders headers, Commands commands, WaitingClients waiting, ServerLimits limits) {
+            KeyValueStore store, EtcdHeaders headers, Commands commands, WaitingClients waiting) {
         this.store = store;
         this.headers = headers;
         this.commands = commands;
         this.waiting = waiting;
-        this.limits = limits;
     }
 
-    @Override
-    public void lock(LockRequest request, StreamObserver<LockResponse> observer) {
-        UnaryCall<LockResponse> call = UnaryCall.beginWaiting("lock", observer, limits);
-        call.step(() -> call.replyAfter(
+    ServerServiceDefinition definition(Backend backend) {
+        return new ServiceMethods(backend, LockGrpc.getServiceDescriptor())
+                .waiting(LockGrpc.getLockMethod(), "lock", this::lock)
+                .unary(LockGrpc.getUnlockMethod(), "unlock", this::unlock)
+                .build();
+    }
+
+    void lock(LockRequest request, UnaryCall<LockResponse> call) {
+        call.replyAfter(
                 waiting.enter(ByteStrings.of(request.getName()), request.getLease(), Bytes.EMPTY, call),
                 place -> LockResponse.newBuilder()
                         .setHeader(headers.at(store.revision()))
                         .setKey(ByteStrings.of(place.key()))
-                        .build()));
+                        .build());
     }
 
-    @Override
-    public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> observer) {
-        UnaryCall<UnlockResponse> call = UnaryCall.begin("unlock", observer, limits);
+    void unlock(UnlockRequest request, UnaryCall<UnlockResponse> call) {
         DeleteRangeRequest delete = new DeleteRangeRequest(ByteStrings.of(request.getKey()), Bytes.EMPTY, false);
-        call.step(() -> call.replyAfter(commands.propose(delete, call), deleted -> UnlockResponse.newBuilder()
+        call.replyAfter(commands.propose(delete, call), deleted -> UnlockResponse.newBuilder()
                 .setHeader(headers.at(deleted.revision()))
-                .build()));
+                .build());
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.server.api;
 
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import com.google.protobuf.MessageLite;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -27,7 +29,6 @@ import io.jangada.etcd.rpc.StatusResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.StoreHashes;
 import io.jangada.server.api.call.Backend;
-import io.jangada.server.api.call.RootCalls;
 import io.jangada.server.api.call.StoreReads;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.EtcdHeaders;
@@ -47,7 +48,7 @@ import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
 /** The Maintenance service: status, alarms, hashes, defragmentation, leadership transfer and backups. */
-final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
+final class MaintenanceService {
     /** A version as etcd accepts it: with or without the patch version. */
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+([-+][0-9A-Za-z.+-]+)?)?");
 
@@ -58,7 +59,6 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final ServerLimits limits;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
-    private final RootCalls asRoot;
     private final Backups backups;
     private final Executor wholeStoreReads;
     private final StoreReads reads;
@@ -67,15 +67,14 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final long quotaBytes;
     private final DamageWatch damage;
 
-    MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits) {
+    MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands) {
         this.backend = backend;
         this.node = backend.node();
         this.store = backend.store();
         this.headers = headers;
-        this.limits = limits;
+        this.limits = backend.limits();
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
-        this.asRoot = new RootCalls(backend);
         this.backups = new Backups(backend, headers);
         this.wholeStoreReads = backend.readPool().wholeStore();
         this.reads = new StoreReads(backend.readPool());
@@ -85,35 +84,40 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.quotaBytes = backend.limits().quotaBytes();
     }
 
-    @Override
-    public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> observer) {
-        UnaryCall<MoveLeaderResponse> call = UnaryCall.begin("move leader", observer, limits);
-        call.step(() -> {
-            if (!node.status().raft().leads()) {
-                throw new ServerException(ServerError.NOT_LEADER);
-            }
-            NodeId target = new NodeId(request.getTargetID());
-            if (target.isNone() || !clusterView.currentMembership().voters().contains(target)) {
-                throw new ServerException(ServerError.BAD_TRANSFEREE);
-            }
-            if (target.equals(clusterView.self())) {
-                call.reply(this::moved);
-                return;
-            }
-            asRoot.run(
-                    call,
-                    () -> call.replyAfter(
-                            membership.transfer(target, call.deadlineNanos(), call.eventLoop()), leader -> moved()));
-        });
+    ServerServiceDefinition definition() {
+        return new ServiceMethods(backend, MaintenanceGrpc.getServiceDescriptor())
+                .unary(MaintenanceGrpc.getMoveLeaderMethod(), "move leader", this::moveLeader)
+                .unary(MaintenanceGrpc.getStatusMethod(), "status", this::status)
+                .waiting(MaintenanceGrpc.getDefragmentMethod(), "defragment", this::defragment)
+                .unary(MaintenanceGrpc.getAlarmMethod(), "alarm", this::alarm)
+                .stream(MaintenanceGrpc.getSnapshotMethod(), ServerCalls.asyncServerStreamingCall(this::snapshot))
+                .unary(MaintenanceGrpc.getDowngradeMethod(), "downgrade", this::downgrade)
+                .unary(MaintenanceGrpc.getHashMethod(), "hash", this::hash)
+                .unary(MaintenanceGrpc.getHashKVMethod(), "hash of keys", this::hashKV)
+                .build();
+    }
+
+    void moveLeader(MoveLeaderRequest request, UnaryCall<MoveLeaderResponse> call) {
+        if (!node.status().raft().leads()) {
+            throw new ServerException(ServerError.NOT_LEADER);
+        }
+        NodeId target = new NodeId(request.getTargetID());
+        if (target.isNone() || !clusterView.currentMembership().voters().contains(target)) {
+            throw new ServerException(ServerError.BAD_TRANSFEREE);
+        }
+        if (target.equals(clusterView.self())) {
+            call.reply(this::moved);
+            return;
+        }
+        call.asRoot(() -> call.replyAfter(
+                        membership.transfer(target, call.deadlineNanos(), call.eventLoop()), leader -> moved()));
     }
 
     private MoveLeaderResponse moved() {
         return MoveLeaderResponse.newBuilder().setHeader(headers.at(0)).build();
     }
 
-    @Override
-    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-        UnaryCall<StatusResponse> call = UnaryCall.begin("status", observer, limits);
+    void status(StatusRequest request, UnaryCall<StatusResponse> call) {
         if (alarms.isAnyRaised()) {
             reads.send(call, StoreReads.whole(this::status));
         } else {
@@ -122,10 +126,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     /** Rewrites the store of this member without deleted data. Unlike in etcd, reads and writes continue meanwhile. */
-    @Override
-    public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
-        UnaryCall<DefragmentResponse> call = UnaryCall.beginWaiting("defragment", observer, limits);
-        call.step(() -> call.replyAfter(
+    void defragment(DefragmentRequest request, UnaryCall<DefragmentResponse> call) {
+        call.replyAfter(
                 DiskSpaceReclaimer.defragment(backend, backend.keptSnapshots(), call.eventLoop()), done -> {
                     if (!done) {
                         throw new ServerException(ServerError.CANNOT_DEFRAGMENT);
@@ -133,26 +135,23 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                     return DefragmentResponse.newBuilder()
                             .setHeader(headers.at(0))
                             .build();
-                }));
+                });
     }
 
-    @Override
-    public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
-        UnaryCall<AlarmResponse> call = UnaryCall.begin("alarm", observer, limits);
-        call.step(() -> call.after(
+    void alarm(AlarmRequest request, UnaryCall<AlarmResponse> call) {
+        call.after(
                 alarmCalls.execute(request, call),
                 members -> reads.send(call, StoreReads.whole(() -> AlarmResponse.newBuilder()
                         .setHeader(headers.at(0))
                         .addAllAlarms(members.get())
-                        .build()))));
+                        .build())));
     }
 
     /**
      * Sends a backup in the format of the setting {@code backup-format}. Clients of etcd can save both formats, and
      * Jangada's command line can restore both.
      */
-    @Override
-    public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
+    void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
         backups.begin((ServerCallStreamObserver<SnapshotResponse>) observer);
     }
 
@@ -160,28 +159,22 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
      * Rejects every target version: this server has no older storage version that it could write. So no downgrade is
      * ever in progress.
      */
-    @Override
-    public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> observer) {
-        UnaryCall<DowngradeResponse> call = UnaryCall.begin("downgrade", observer, limits);
-        call.step(() -> {
-            ServerError error =
-                    switch (request.getAction()) {
-                        case VALIDATE, ENABLE ->
-                            VERSION.matcher(request.getVersion()).matches()
-                                    ? ServerError.NO_DOWNGRADE_TARGET
-                                    : ServerError.BAD_DOWNGRADE_VERSION;
-                        case CANCEL -> ServerError.NO_DOWNGRADE;
-                        case UNRECOGNIZED ->
-                            throw new UnknownEnumValueException("downgrade action", request.getActionValue());
-                    };
-            throw new ServerException(error);
-        });
+    void downgrade(DowngradeRequest request, UnaryCall<DowngradeResponse> call) {
+        ServerError error =
+                switch (request.getAction()) {
+                    case VALIDATE, ENABLE ->
+                        VERSION.matcher(request.getVersion()).matches()
+                                ? ServerError.NO_DOWNGRADE_TARGET
+                                : ServerError.BAD_DOWNGRADE_VERSION;
+                    case CANCEL -> ServerError.NO_DOWNGRADE;
+                    case UNRECOGNIZED ->
+                        throw new UnknownEnumValueException("downgrade action", request.getActionValue());
+                };
+        throw new ServerException(error);
     }
 
     /** Returns a hash of the whole store of this member. */
-    @Override
-    public void hash(HashRequest request, StreamObserver<HashResponse> observer) {
-        UnaryCall<HashResponse> call = UnaryCall.begin("hash", observer, limits);
+    void hash(HashRequest request, UnaryCall<HashResponse> call) {
         readWholeStore(call, progress -> {
             StoreHashes.OfState hash = store.hashes().ofState(progress);
             return HashResponse.newBuilder()
@@ -195,9 +188,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
      * Returns a hash of the keys at one revision. Members can be compared at the same revision, even if only one of
      * them has compacted since, which etcd does not support.
      */
-    @Override
-    public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> observer) {
-        UnaryCall<HashKVResponse> call = UnaryCall.begin("hash of keys", observer, limits);
+    void hashKV(HashKVRequest request, UnaryCall<HashKVResponse> call) {
         readWholeStore(call, progress -> {
             StoreHashes.OfKeys hash = store.hashes().ofKeys(request.getRevision(), progress);
             return HashKVResponse.newBuilder()
@@ -216,10 +207,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 throw new CancellationException("the client has canceled the call");
             }
         };
-        call.step(() -> wholeStoreReads.execute(() -> call.step(() -> {
+        wholeStoreReads.execute(() -> call.step(() -> {
             T answer = query.apply(progress);
             call.reply(() -> answer);
-        })));
+        }));
     }
 
     private StatusResponse status() {

@@ -1,10 +1,10 @@
 package io.jangada.server.api;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
-import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Bytes;
@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /** The Watch service. Each call carries any number of watches. */
-final class WatchService extends WatchGrpc.WatchImplBase {
+final class WatchService {
     private final KeyValueStore store;
     private final Backend backend;
     private final AccessControl access;
@@ -47,9 +47,13 @@ final class WatchService extends WatchGrpc.WatchImplBase {
         this.progressInterval = backend.limits().watchProgressInterval();
     }
 
-    @Override
-    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> observer) {
-        return new WatchStream(this, observer, streams).begin();
+    ServerServiceDefinition definition() {
+        return new ServiceMethods(backend, WatchGrpc.getServiceDescriptor())
+                .stream(
+                        WatchGrpc.getWatchMethod(),
+                        ServerCalls.asyncBidiStreamingCall(
+                                observer -> new WatchStream(this, observer, streams).begin()))
+                .build();
     }
 
     Backend backend() {

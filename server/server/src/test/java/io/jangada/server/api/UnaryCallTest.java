@@ -3,22 +3,19 @@ package io.jangada.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.core.model.NodeId;
+import io.jangada.server.TestMember;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ServerCalls;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.GrpcErrors;
-import io.jangada.server.config.ApiVersion;
-import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ClientListeners;
-import io.jangada.server.config.ServerLimits;
-import io.jangada.server.config.WebOrigins;
 import io.jangada.server.measure.CallCounts;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientBudget.Use;
@@ -47,23 +44,14 @@ import org.junit.jupiter.api.Test;
 /** Tests that a call ends with an error that explains it, wherever and with whatever exception it fails. */
 class UnaryCallTest {
     private final ClientBudget memory = ClientBudget.ofThisMachine();
-    private final ServerLimits limits = new ServerLimits(
-            Duration.ofSeconds(5),
-            Duration.ZERO,
-            1 << 20,
-            100,
-            Duration.ZERO,
-            WebOrigins.NONE,
-            0,
-            128,
-            BackupSettings.DEFAULT,
-            ApiVersion.DEFAULT);
+    private final TestMember member = new TestMember(0, NodeId.of(1));
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private @Nullable HttpServer server;
 
     @AfterEach
     void close() {
         Objects.requireNonNull(server).close();
+        member.close();
         eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
@@ -172,10 +160,7 @@ class UnaryCallTest {
                         ProtoUtils.<Message>marshaller(PutResponse.getDefaultInstance()))
                 .build();
         ServerServiceDefinition puts = ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
-                .addMethod(
-                        method,
-                        ServerCalls.asyncUnaryCall(
-                                (request, observer) -> service.accept(UnaryCall.begin("put", observer, limits))))
+                .addMethod(method, UnaryCall.handler("put", member.backend(), Duration.ZERO, (request, call) -> service.accept(call)))
                 .build();
         GrpcServices services = new GrpcServices(
                 name -> puts,

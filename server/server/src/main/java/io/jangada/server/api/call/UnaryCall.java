@@ -1,10 +1,11 @@
 package io.jangada.server.api.call;
 
+import java.util.function.BiConsumer;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerCall;
+import io.grpc.Metadata;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerLimits;
@@ -43,7 +44,8 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     private static final CompletableFuture<?> NOTHING = CompletableFuture.completedFuture(null);
 
     private final String method;
-    private final StreamObserver<T> observer;
+    private final ServerCall<?, T> wire;
+    private final Backend backend;
     private final IncomingCall context;
     private final EventLoop eventLoop;
     private final Caller caller = Caller.current().atArrival();
@@ -66,14 +68,14 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     /** The revision of the request's changes; 0 if none are known. Only for the event loop. */
     private long appliedAt;
 
-    private UnaryCall(
-            String method, StreamObserver<T> observer, IncomingCall context, ServerLimits limits, Duration slow) {
+    private UnaryCall(String method, ServerCall<?, T> wire, IncomingCall context, Backend backend, Duration slow) {
         super(method, context, slow);
         this.method = method;
-        this.observer = observer;
+        this.wire = wire;
+        this.backend = backend;
         this.context = context;
         this.eventLoop = context.eventLoop();
-        this.deadlineNanos = deadlineOf(context, limits, enter(CallStage.EXECUTE));
+        this.deadlineNanos = deadlineOf(context, backend.limits(), enter(CallStage.EXECUTE));
     }
 
     /** Returns the time by which a call must end whose work starts now. */
@@ -88,29 +90,31 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
         return nowNanos + allowedMillis * 1_000_000;
     }
 
-    /** Starts a call that has just been received. Call this on its event loop. */
-    public static <T extends MessageLite> UnaryCall<T> begin(
-            String method, StreamObserver<T> observer, ServerLimits limits) {
-        return begin(method, observer, limits, limits.slowRequest());
-    }
-
-    private static <T extends MessageLite> UnaryCall<T> begin(
-            String method, StreamObserver<T> observer, ServerLimits limits, Duration slow) {
-        UnaryCall<T> call = new UnaryCall<>(method, observer, IncomingCall.current(), limits, slow);
-        if (observer instanceof ServerCallStreamObserver<T> connected) {
-            // With a cancel handler, a response to a canceled call is dropped without an exception.
-            connected.setOnCancelHandler(call::cancelled);
-            connected.setOnCloseHandler(call::closeRange);
-        }
-        return call;
-    }
-
     /**
-     * Starts a call that waits for other clients or hashes a password, so that its duration is not worth a log line.
+     * Returns a handler that passes each request with its call to a service. An exception of the service ends the call.
+     *
+     * @param slow the log reports a call that takes longer, unless this is zero
      */
-    public static <T extends MessageLite> UnaryCall<T> beginWaiting(
-            String method, StreamObserver<T> observer, ServerLimits limits) {
-        return begin(method, observer, limits, Duration.ZERO);
+    public static <Q, T extends MessageLite> ServerCallHandler<Q, T> handler(
+            String method, Backend backend, Duration slow, BiConsumer<Q, UnaryCall<T>> service) {
+        return (wire, headers) -> new ServerCall.Listener<>() {
+            private final UnaryCall<T> call = new UnaryCall<>(method, wire, IncomingCall.current(), backend, slow);
+
+            @Override
+            public void onMessage(Q request) {
+                call.step(() -> service.accept(request, call));
+            }
+
+            @Override
+            public void onCancel() {
+                call.cancelled();
+            }
+
+            @Override
+            public void onComplete() {
+                call.closeRange();
+            }
+        };
     }
 
     /** Returns the client with its credentials. */
@@ -174,6 +178,26 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
         } catch (Throwable e) {
             fail(e);
         }
+    }
+
+    /** Returns a future that completes when this member's store is recent enough for a linearizable read. */
+    public CompletableFuture<Long> readBarrier() {
+        enter(CallStage.CONFIRM);
+        return backend.requests().readBarrier(deadlineNanos, eventLoop);
+    }
+
+    /** Runs a step after a {@link #readBarrier}. */
+    public void whenCurrent(Runnable step) {
+        after(readBarrier(), index -> step.run());
+    }
+
+    /** Runs a step if the user is root in the latest state. The store cannot check a change that has no command. */
+    public void asRoot(Runnable step) {
+        whenCurrent(() -> {
+            backend.access().requireRoot(caller);
+            enter(CallStage.EXECUTE);
+            step.run();
+        });
     }
 
     /** Runs a step of the call on its event loop, immediately if this thread is the event loop. */
@@ -307,12 +331,12 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
         endAction.run();
         try {
             if (prepared == null) {
-                observer.onNext(answer);
+                wire.sendMessage(answer);
             }
-            observer.onCompleted();
+            wire.close(Status.OK, new Metadata());
             answered = true;
         } catch (Throwable e) {
-            // Encoding failed, most likely for lack of memory. The gRPC library accepts no other response.
+            // Encoding failed, most likely for lack of memory.
             context.end(GrpcErrors.statusOf(method, known(e)));
         }
         release.run();
@@ -323,7 +347,7 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     private void sendError(Status status) {
         ended = true;
         endAction.run();
-        observer.onError(new StatusRuntimeException(status));
+        wire.close(status, new Metadata());
         noteIfSlow(String.valueOf(status.getDescription()), 0);
     }
 
