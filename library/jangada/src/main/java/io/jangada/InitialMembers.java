@@ -129,6 +129,9 @@ final class InitialMembers {
     private Membership corrected(Membership stored) {
         Membership configured = settings.initialMembership();
         boolean explicit = settings.membership != null;
+        if (!explicit && !settings.moved) {
+            refuseIgnoredAddresses(stored);
+        }
         if (explicit && hasSameRoles(configured, stored)) {
             return configured;
         }
@@ -142,6 +145,23 @@ final class InitialMembers {
                 describe(stored),
                 describe(configured));
         return configured;
+    }
+
+    /**
+     * An address that an earlier start had stays accepted, because the group can have changed it since. A node that has
+     * moved itself waits for a confirmation instead.
+     */
+    private void refuseIgnoredAddresses(Membership stored) {
+        Membership logged = inLog();
+        Map<NodeId, String> others = otherAddresses(logged);
+        others.forEach((node, address) -> {
+            if (!others.containsKey(self) && otherAddresses(stored).containsKey(node)) {
+                throw new IllegalStateException("Cannot start node " + self + " of group "
+                        + site.owner().group() + ": peer() has the new address " + address + " for node " + node
+                        + ", but the group has " + logged.infoOf(node).address()
+                        + ". If that node has moved, set membersMoved(true). Otherwise correct the address");
+            }
+        });
     }
 
     private static boolean addsPeers(Membership configured, Membership stored) {

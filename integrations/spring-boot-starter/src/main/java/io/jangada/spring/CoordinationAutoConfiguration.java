@@ -2,6 +2,7 @@ package io.jangada.spring;
 
 import static io.jangada.spring.BuilderSettings.nonBlank;
 
+import org.jspecify.annotations.Nullable;
 import io.jangada.MemberList;
 import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
@@ -171,7 +172,7 @@ final class CoordinationAutoConfiguration {
     }
 
     /** An instance without a lease gets no locks. A member also reports the problems of its node. */
-    static NodeHealth health(Coordination coordination) {
+    static NodeHealth health(Coordination coordination, @Nullable SkippedJobs jobs) {
         CoordinationStatus status = coordination.status();
         NodeHealth node = coordination
                 .node()
@@ -181,6 +182,9 @@ final class CoordinationAutoConfiguration {
         details.put("instance", coordination.instanceName());
         details.put("holding", status.holding());
         details.put("waiting", status.waiting());
+        if (jobs != null && !jobs.skippedUntil().isEmpty()) {
+            details.put("skippedUntil", jobs.skippedUntil());
+        }
         if (status.connected() || !node.status().equals("UP")) {
             return new NodeHealth(node.status(), details);
         }
@@ -194,8 +198,8 @@ final class CoordinationAutoConfiguration {
     static final class Boot4Health {
         @Bean(INDICATOR)
         @ConditionalOnMissingBean(name = INDICATOR)
-        HealthIndicator indicator(Coordination coordination) {
-            return JangadaHealthAutoConfiguration.Boot4Indicator.of(() -> health(coordination));
+        HealthIndicator indicator(Coordination coordination, ObjectProvider<SkippedJobs> jobs) {
+            return JangadaHealthAutoConfiguration.Boot4Indicator.of(() -> health(coordination, jobs.getIfAvailable()));
         }
     }
 
@@ -206,8 +210,8 @@ final class CoordinationAutoConfiguration {
     static final class Boot3Health {
         @Bean(INDICATOR)
         @ConditionalOnMissingBean(name = INDICATOR)
-        org.springframework.boot.actuate.health.HealthIndicator indicator(Coordination coordination) {
-            return JangadaHealthAutoConfiguration.Boot3Indicator.of(() -> health(coordination));
+        org.springframework.boot.actuate.health.HealthIndicator indicator(Coordination coordination, ObjectProvider<SkippedJobs> jobs) {
+            return JangadaHealthAutoConfiguration.Boot3Indicator.of(() -> health(coordination, jobs.getIfAvailable()));
         }
     }
 
@@ -232,8 +236,8 @@ final class CoordinationAutoConfiguration {
     @ConditionalOnClass(name = "net.javacrumbs.shedlock.core.LockProvider")
     static final class ForShedLock {
         @Bean
-        @ConditionalOnMissingBean
-        LockProvider jangadaLockProvider(Coordination coordination, CoordinationProperties properties) {
+        @ConditionalOnMissingBean(LockProvider.class)
+        ShedLockAdapter jangadaLockProvider(Coordination coordination, CoordinationProperties properties) {
             return new ShedLockAdapter(coordination, coordination::now, properties.gracePeriod());
         }
     }

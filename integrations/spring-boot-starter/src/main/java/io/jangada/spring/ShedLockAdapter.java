@@ -1,5 +1,7 @@
 package io.jangada.spring;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import io.jangada.api.error.RaftException;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.SharedMap;
@@ -27,12 +29,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>ShedLock computes the ends from the clock of this machine. The entries have them in the time of the group.
  */
-final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
+final class ShedLockAdapter implements ExtensibleLockProvider, SkippedJobs, AutoCloseable {
     private final Coordination coordination;
     private final SharedMap locks;
     private final Supplier<Instant> groupTime;
     private final String instance;
     private final Duration gracePeriod;
+    private final Map<String, Instant> skipped = new ConcurrentHashMap<>();
     private volatile boolean watchesRestores;
 
     /** The attempts and runs in progress. The lock of this object guards both fields. */
@@ -79,6 +82,11 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
                 finished(lock);
             }
         }
+    }
+
+    @Override
+    public Map<String, Instant> skippedUntil() {
+        return Map.copyOf(skipped);
     }
 
     private synchronized void finished(Held lock) {
@@ -154,8 +162,10 @@ final class ShedLockAdapter implements ExtensibleLockProvider, AutoCloseable {
                 Duration atMost = lockConfiguration.getLockAtMostFor();
                 Duration rest = atMost.minus(coordination.sinceRestore().orElse(atMost));
                 if (rest.isNegative() || rest.isZero()) {
+                    skipped.remove(name);
                     return true;
                 }
+                skipped.put(name, start.plus(rest));
                 LoggerFactory.getLogger(Coordination.class)
                         .info(
                                 "The job {} is skipped for {} more, because a run from before the restore can still"

@@ -60,7 +60,7 @@ final class ShedLockAdapterTest {
             RaftNode<?> node = old.node().orElseThrow();
             old.counter("any").addAndGet(1);
             node.backup(backup);
-            LockProvider provider = providerOf(old);
+            ShedLockAdapter provider = providerOf(old);
             assertThat(provider.lock(job("a", Duration.ZERO))).isPresent();
             try (InputStream in = Files.newInputStream(backup)) {
                 Files.delete(node.rollBack(in, Duration.ofMinutes(1)));
@@ -69,12 +69,16 @@ final class ShedLockAdapterTest {
             Duration atMost = Duration.ofSeconds(1);
             Outcomes.until(() -> provider.lock(new LockConfiguration(ClockProvider.now(), "b", atMost, Duration.ZERO))
                     .isPresent());
+            assertThat(CoordinationAutoConfiguration.health(old, provider).details().get("skippedUntil"))
+                    .asString()
+                    .startsWith("{a=");
             old.endWait();
             assertThat(provider.lock(job("a", Duration.ZERO))).isPresent();
+            assertThat(CoordinationAutoConfiguration.health(old, provider).details()).doesNotContainKey("skippedUntil");
         }
     }
 
-    private static LockProvider providerOf(Coordination coordination) {
+    private static ShedLockAdapter providerOf(Coordination coordination) {
         return new ShedLockAdapter(coordination, coordination::now, HOUR);
     }
 

@@ -3,6 +3,7 @@ package io.jangada.contract;
 import static io.jangada.rig.Outcomes.MINUTE;
 import static io.jangada.rig.Outcomes.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
@@ -75,6 +76,30 @@ class MovedMemberTest {
         MembershipAt changed = describe(moved, newAddress, MINUTE).get();
         assertThat(changed.membership().infoOf(NodeId.of(3)).address()).isEqualTo(newAddress);
         awaitReady(List.of(moved));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangedPeerAddressTakesEffectOrFailsTheStart(boolean onHosts) throws Exception {
+        hosted = onHosts;
+        start(3);
+        rig.stopAll();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> rig.start(withMovedPeer(1))).hasMessageContainingAll(newAddress, "membersMoved");
+            rig.stopAll();
+        }
+        awaitReady(List.of(
+                rig.start(withMovedPeer(1).membersMoved(true)),
+                rig.start(withMovedPeer(2).membersMoved(true)),
+                rig.start(builder(3, newAddress, "n3").membersMoved(true))));
+        rig.stopAll();
+        awaitReady(List.of(rig.start(withMovedPeer(1)), rig.start(withMovedPeer(2))));
+    }
+
+    private Jangada<Long> withMovedPeer(int id) throws IOException {
+        return rig.replica(hosted, id, addresses.get(id - 1), "n" + id, machine())
+                .peer(3 - id, addresses.get(2 - id))
+                .peer(3, newAddress);
     }
 
     @Test

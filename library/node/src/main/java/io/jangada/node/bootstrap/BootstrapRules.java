@@ -295,6 +295,13 @@ public final class BootstrapRules {
     }
 
     private @Nullable String obstacleToJoin(InstanceReport leader) {
+        if (own.lineage().isEmpty()
+                && settings.initialState() != 0
+                && survivorsOf(leader).noneMatch(other -> other.settings().initialState() == settings.initialState())) {
+            return "a member with the same initial state, because the group of " + leader.address() + " would replace"
+                    + " it. To join that group, remove initialState. To use the backup, stop all instances and move"
+                    + " their data folders away";
+        }
         List<NodeId> previous = leader.membersAt(own.address());
         for (InstanceReport other : answers.values()) {
             if (other.settings().removed().contains(own.address())) {
