@@ -29,6 +29,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.server.console.DevControl;
 import io.jangada.server.console.WebConsole;
+import io.jangada.server.data.ArchiveAtStart;
 import io.jangada.server.data.DataInMemory;
 import io.jangada.server.data.DataOnDisk;
 import io.jangada.server.data.ServerData;
@@ -96,7 +97,7 @@ public final class JangadaServer implements AutoCloseable {
         config.listeners().bySetting().forEach((setting, urls) -> checkPorts(urls, setting.flag()));
         checkPorts(config.listenPeerUrls(), "--listen-peer-urls");
         checkTls(config);
-        ArchiveWork.check(config);
+        new ArchiveAtStart(config).check();
         return new JangadaServer(config, events, new DataOnDisk(config)).start(null);
     }
 

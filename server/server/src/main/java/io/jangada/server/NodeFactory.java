@@ -31,7 +31,7 @@ import io.jangada.transport.PeerTls;
 import io.jangada.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Set;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -130,12 +130,16 @@ record NodeFactory(
     private void nameFurtherMembers(Jangada<?> node) {
         if (!config.joins() && !identity.initial().isNone() && config.members().size() > 1) {
             Membership named = Identity.ofFounder(config).initial();
-            Set<String> first = identity.initial().members().stream()
-                    .map(id -> Member.of(id, identity.initial()).name())
-                    .collect(Collectors.toSet());
+            List<Member> first = identity.initial().members().stream()
+                    .map(id -> Member.of(id, identity.initial()))
+                    .toList();
             for (NodeId id : named.members()) {
                 Member member = Member.of(id, named);
-                if (!first.contains(member.name()) && !identity.initial().isMember(id)) {
+                // A member that has changed its name still has its address.
+                boolean known = first.stream()
+                        .anyMatch(other -> other.name().equals(member.name())
+                                || other.peerUrls().stream().anyMatch(member.peerUrls().get(0)::hasAddressOf));
+                if (!known && !member.name().equals(config.name()) && !identity.initial().isMember(id)) {
                     node.peer(id, member.peerUrls().get(0).address());
                 }
             }

@@ -19,15 +19,17 @@ public record FirstUse(ArchiveSettings settings) {
             Do not rename or change its files. 'jangada backup list URL' shows what can be restored.
             """;
 
-    /** Writes to the archive and lists it, unless the member has data. It changes no local file. */
-    public void check(boolean hasData) throws IOException {
+    /** Checks that this system can compress. It changes no local file. */
+    public void checkCompression() throws IOException {
         ObjectWriter.loadCompression(settings.room().folder());
-        if (!hasData) {
-            // The short text needs no room on a shared disk.
-            try (ObjectStore objects = settings.url().open(DiskRoom.ANY)) {
-                writeNote(objects);
-                TimelineName.list(objects);
-            }
+    }
+
+    /** Writes to the archive and lists it. Returns whether a cluster has used it. */
+    public boolean findsData() throws IOException {
+        // The short text needs no room on a shared disk.
+        try (ObjectStore objects = settings.url().open(DiskRoom.ANY)) {
+            writeNote(objects);
+            return !TimelineName.list(objects).isEmpty();
         }
     }
 

@@ -16,6 +16,7 @@ import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
+import io.jangada.server.data.ArchiveAtStart;
 import io.jangada.server.data.IdentityFile;
 import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
@@ -93,6 +94,9 @@ public record PodFolder(
             if (founds && backup != null) {
                 restore(backup, folder);
             } else {
+                if (founds) {
+                    new ArchiveAtStart(config).requireEmpty("To restore it, set restore.url in the chart to that URL");
+                }
                 new IdentityFile(folder).write(identity[0]);
             }
         } catch (IOException e) {
@@ -101,6 +105,11 @@ public record PodFolder(
     }
 
     private boolean wasRemoved(Identity known) {
+        // The name of a pod determines its address, so it cannot change.
+        if (!known.name().equals(config.name())) {
+            throw new StartException("the data folder " + config.dataDir() + " belongs to the pod " + known.name()
+                    + ". It was not changed. Mount the volume of " + config.name());
+        }
         try (RunningCluster cluster = RunningCluster.at(endpoints.get())) {
             if (!new ClusterId(cluster.id()).equals(known.cluster())) {
                 throw new StartException("the data folder " + config.dataDir() + " belongs to the cluster "

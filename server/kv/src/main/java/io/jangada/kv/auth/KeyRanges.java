@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A set of keys: separate ranges in order. Adjacent ranges are joined, so together they can permit a larger one. */
-final class KeyRanges {
+public final class KeyRanges {
     private final List<Range> ranges;
 
     private KeyRanges(List<Range> ranges) {
@@ -43,7 +43,7 @@ final class KeyRanges {
     }
 
     /** Returns all keys of these permissions. */
-    static KeyRanges of(List<Permission> permissions) {
+    public static KeyRanges of(List<Permission> permissions) {
         List<Range> sorted = permissions.stream()
                 .map(permission -> Range.of(permission.key(), permission.rangeEnd()))
                 .sorted(Comparator.comparing(Range::start))
@@ -61,7 +61,7 @@ final class KeyRanges {
     }
 
     /** Returns whether all keys of a request are in this set. */
-    boolean containsAll(Bytes key, Bytes rangeEnd) {
+    public boolean containsAll(Bytes key, Bytes rangeEnd) {
         Range range = containing(key);
         return range != null && range.reachesEndOf(Range.of(key, rangeEnd));
     }

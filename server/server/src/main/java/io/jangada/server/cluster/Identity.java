@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * identity of a member is a hash of cluster token and name; that of the cluster is a hash of the token and all names.
  * Addresses are not included, so a member can move. Members that are added later get their identity from the cluster.
  *
- * @param name the name at the first start
+ * @param name the name at the latest start. A change of the name does not change the ids
  * @param initial the membership at index 0; {@link Membership#NONE} for a member that joined later
  */
 public record Identity(ClusterId cluster, NodeId self, String name, String token, Membership initial) {

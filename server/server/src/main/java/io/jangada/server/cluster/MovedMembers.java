@@ -26,12 +26,17 @@ public record MovedMembers(ServerConfig config) {
                 .orElse(stored);
     }
 
+    /** Returns whether the membership has a peer URL of this server for the member. */
+    public boolean isReachable(NodeId self, Membership membership) {
+        return Member.of(self, membership).peerUrls().stream()
+                .anyMatch(url -> url.hasAddressOf(config.advertisePeerUrl())
+                        || config.listenPeerUrls().stream().anyMatch(url::hasAddressOf));
+    }
+
     /** Logs the remedies if the other members look for this server at an address that its settings lack. */
     public void warnIfUnreachable(NodeId self, Membership membership) {
         List<HttpUrl> stored = Member.of(self, membership).peerUrls();
-        boolean reached = stored.stream()
-                .anyMatch(url -> url.hasAddressOf(config.advertisePeerUrl())
-                        || config.listenPeerUrls().stream().anyMatch(url::hasAddressOf));
+        boolean reached = isReachable(self, membership);
         if (!reached && !stored.isEmpty() && membership.members().size() > 1 && !config.membersMoved()) {
             LOG.warn(
                     "the other members connect to {}, but the peer URL of this member is {}. If only this member has"

@@ -2,7 +2,6 @@ package io.jangada.server.config;
 
 import io.jangada.core.config.Timing;
 import java.nio.charset.Charset;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,11 +134,11 @@ public final class ConfigReader {
     }
 
     /** Reads settings that count only at the first start. If they are invalid at a later start, uses the default. */
-    private static <T> T atFirstStart(Path dataDir, Supplier<T> reader, Supplier<T> byDefault) {
+    private <T> T atFirstStart(Path dataDir, Supplier<T> reader, Supplier<T> byDefault) {
         try {
             return reader.get();
         } catch (ConfigException e) {
-            if (!Files.exists(dataDir.resolve(ServerConfig.IDENTITY_FILE))) {
+            if (offline || !ServerConfig.namesMembers(dataDir)) {
                 throw e;
             }
             LOG.warn("ignoring a setting that counts only at the first start: {}", e.getMessage());

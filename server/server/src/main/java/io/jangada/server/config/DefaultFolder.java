@@ -41,7 +41,7 @@ public final class DefaultFolder {
         if (starts) {
             requireNoUnusedRestore(directory, name);
         }
-        // The start then explains how to move the data of etcd.
+        // The start then imports the data of etcd, or explains how to move it.
         return starts && has(directory, name + ETCD, "member/snap/db") ? name + ETCD : name + ending;
     }
 

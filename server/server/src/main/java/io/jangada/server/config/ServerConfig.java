@@ -2,8 +2,10 @@ package io.jangada.server.config;
 
 import io.jangada.backup.write.ArchiveSettings;
 import io.jangada.core.config.Timing;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +39,19 @@ public record ServerConfig(
     /** The subfolder of a data folder while a restore fills it. */
     public static final String RESTORING = "restoring.tmp";
 
+    /** The database in a data folder of etcd. */
+    public static final String ETCD_DATABASE = "member/snap/db";
+
     /** The subfolder of a data folder with the changes that wait for the archive. */
     public static final String ARCHIVE_BUFFER = "backup-buffer";
 
     /** The settings that say what the list of {@code members} means. */
     public record StartMode(boolean joins, boolean membersMoved) {}
+
+    /** Returns whether a data folder determines the members: after the first start, or after a restore. */
+    public static boolean namesMembers(Path dataDir) {
+        return Stream.of(IDENTITY_FILE, RESTORING, ETCD_DATABASE).anyMatch(name -> Files.exists(dataDir.resolve(name)));
+    }
 
     /** Returns whether this member joins a running cluster if its data folder is empty. */
     public boolean joins() {

@@ -9,6 +9,7 @@ import io.jangada.api.internal.PrivateFiles;
 import io.jangada.backup.write.FirstUse;
 import io.jangada.kv.StateSummary;
 import io.jangada.server.etcdfile.EtcdExport;
+import io.jangada.server.etcdfile.EtcdFolder;
 import io.jangada.server.etcdfile.EtcdImport;
 import io.jangada.server.etcdfile.Progress;
 import io.jangada.server.etcdfile.Scratch;
@@ -33,6 +34,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -222,6 +224,19 @@ public final class BackupFile implements RestoreSource {
      */
     @Override
     public BackupInfo restore(Path scratch, BackupInfo.Target target) throws IOException {
+        requireAllWrites();
+        return restoreAsItIs(scratch, target);
+    }
+
+    private void requireAllWrites() throws IOException {
+        Optional<EtcdFolder> etcd = standardStream ? Optional.empty() : EtcdFolder.of(file);
+        if (etcd.isPresent()) {
+            etcd.get().requireComplete();
+        }
+    }
+
+    /** Restores the file without a look at the log of etcd. */
+    BackupInfo restoreAsItIs(Path scratch, BackupInfo.Target target) throws IOException {
         return read(
                 scratch,
                 in -> BackupInfo.restore(in, inputName(), target),
@@ -243,6 +258,7 @@ public final class BackupFile implements RestoreSource {
      */
     public Converted saveForEtcd(BackupFile source, Map<String, String> passwords, boolean overwrite)
             throws IOException {
+        source.requireAllWrites();
         if (standardStream) {
             BackupOutput out = new BackupOutput(requireNonNull(standardOutput));
             return export(source, passwords, temporaryFolder(), out, out::bytes);
@@ -308,7 +324,10 @@ public final class BackupFile implements RestoreSource {
             throw new IOException("there is no file " + file + ". Correct the path");
         }
         try {
-            EtcdBackup.requireStopped(file);
+            Optional<EtcdFolder> etcd = EtcdFolder.of(file);
+            if (etcd.isPresent()) {
+                etcd.get().requireStopped();
+            }
             return FileChannel.open(file, StandardOpenOption.READ);
         } catch (IOException e) {
             throw new IOException(FileErrors.explained("cannot read " + file + ": " + e.getMessage(), e), e);

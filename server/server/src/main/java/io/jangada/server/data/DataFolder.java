@@ -48,6 +48,11 @@ final class DataFolder implements AutoCloseable {
 
     static DataFolder open(Path path) {
         requireNoOtherProduct(path);
+        return openBesideEtcd(path);
+    }
+
+    /** Opens a folder that may contain the files of etcd. */
+    static DataFolder openBesideEtcd(Path path) {
         try {
             PrivateFiles.createFolders(path);
             requireAccess(path);
@@ -124,11 +129,25 @@ final class DataFolder implements AutoCloseable {
         }
     }
 
+    /** Returns whether the folder has the identity, the log or the store of a server. */
+    static boolean hasOwnData(Path path) {
+        // On some file systems, MEMBER is also the name of etcd's folder.
+        return Files.isRegularFile(path.resolve(ServerConfig.IDENTITY_FILE))
+                || Files.exists(path.resolve("raft"))
+                || Files.exists(path.resolve("kv"));
+    }
+
     private static void requireNoOtherProduct(Path path) {
-        Path database = path.resolve("member/snap/db");
+        Path database = path.resolve(ServerConfig.ETCD_DATABASE);
+        if (Files.exists(database) && hasOwnData(path)) {
+            throw new StartException("the folder " + path + " (--data-dir) contains data of this server, and data of"
+                    + " etcd in 'member'. It was not changed. To start from a restore in 'member', move all other"
+                    + " files away. To continue with the data of this server, move 'member' away");
+        }
         if (Files.exists(database)) {
             throw new StartException("the folder " + path + " (--data-dir) contains data of etcd, which this server"
-                    + " cannot use in place. It was not changed. Choose another folder. To move the data there, run:"
+                    + " imports only directly after etcd's restore. It was not changed. Choose another folder."
+                    + " To move the data there, run:"
                     + " jangada snapshot restore " + database + " --data-dir NEW_FOLDER, with the --name,"
                     + " --initial-cluster and --initial-cluster-token of this server. All members of a cluster need"
                     + " the same file, at best one from 'etcdctl snapshot save'");

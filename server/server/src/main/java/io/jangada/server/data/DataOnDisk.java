@@ -29,7 +29,9 @@ public final class DataOnDisk implements ServerData {
     /** Creates and locks the folder. */
     public DataOnDisk(ServerConfig config) {
         this.config = config;
-        this.folder = DataFolder.open(config.dataDir());
+        this.folder = new EtcdRestore(config).find().isPresent()
+                ? DataFolder.openBesideEtcd(config.dataDir())
+                : DataFolder.open(config.dataDir());
     }
 
     @Override
@@ -44,6 +46,7 @@ public final class DataOnDisk implements ServerData {
                     + ", so watches would miss changes. Repeat that command");
         }
         checkVolume();
+        new EtcdRestore(config).run();
         Identity identity = FirstStart.identity(config, folder, tls);
         if (!Files.isDirectory(folder.log())) {
             new NeededIndex(folder.path()).save(Rebuild.FROM_LEADER);

@@ -1,7 +1,6 @@
 package io.jangada.server.data;
 
 import io.jangada.api.ClusterId;
-import io.jangada.api.internal.FolderLock;
 import io.jangada.backup.store.ArrayOutput;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.StateSummary;
@@ -13,8 +12,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 
@@ -55,23 +52,6 @@ final class EtcdBackup {
                     source.isBackup() ? BackupInfo.Format.ETCD_BACKUP : BackupInfo.Format.ETCD_DATABASE,
                     source.notes(),
                     memory.result());
-        }
-    }
-
-    /** Rejects the file {@code member/snap/db} of a running etcd, which locks the files of its write-ahead log. */
-    static void requireStopped(Path file) throws IOException {
-        Path real = file.toRealPath();
-        Path log = real.resolveSibling("../wal").normalize();
-        if (!real.endsWith("snap/db") || !Files.isDirectory(log) || !Files.isReadable(log)) {
-            return;
-        }
-        try (DirectoryStream<Path> segments = Files.newDirectoryStream(log, "*.wal")) {
-            for (Path segment : segments) {
-                FolderLock.takeShared(segment).close();
-            }
-        } catch (FolderLock.HeldException e) {
-            throw new IOException(
-                    file + " is in use by a running etcd. Stop it, or use a file from 'etcdctl snapshot save'", e);
         }
     }
 

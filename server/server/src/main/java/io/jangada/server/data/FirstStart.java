@@ -3,6 +3,7 @@ package io.jangada.server.data;
 import io.jangada.core.model.Membership;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
+import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.transport.PeerTls;
@@ -40,9 +41,12 @@ final class FirstStart {
             throw new StartException("cannot start member " + config.name() + ": " + e.getMessage());
         }
         if (known.isPresent()) {
-            requireSame(config, known.get());
-            warnOfOtherMembers(config, known.get());
-            return known.get();
+            if (!known.get().token().equals(config.clusterToken())) {
+                LOG.info("the cluster keeps its token: --initial-cluster-token has no effect after the first start");
+            }
+            Identity identity = withCurrentName(config, folder, known.get());
+            warnOfOtherMembers(config, identity);
+            return identity;
         }
         if (Files.exists(folder.path().resolve(ServerConfig.RESTORING))) {
             throw new StartException("a restore into the data folder " + config.dataDir() + " (--data-dir) was"
@@ -55,16 +59,14 @@ final class FirstStart {
         return identity;
     }
 
-    /** Two members with the same identity would break the cluster, so a wrong folder must be detected here. */
-    private static void requireSame(ServerConfig config, Identity known) {
-        if (!known.name().equals(config.name())) {
-            throw new StartException("the data folder " + config.dataDir() + " (--data-dir) belongs to the member '"
-                    + known.name() + "', but this member is '" + config.name()
-                    + "' (--name). Use a separate folder for each member");
+    private static Identity withCurrentName(ServerConfig config, DataFolder folder, Identity known) throws IOException {
+        if (known.name().equals(config.name())) {
+            return known;
         }
-        if (!known.token().equals(config.clusterToken())) {
-            LOG.info("the cluster keeps its token: --initial-cluster-token has no effect after the first start");
-        }
+        Identity renamed = new NameChange(config, known).apply(folder);
+        new IdentityFile(folder.path()).write(renamed);
+        LOG.info("the member {} changes its name from '{}' to '{}'", known.self(), known.name(), config.name());
+        return renamed;
     }
 
     /** After the first start, the members are in the log, so changing this option has no effect. */
@@ -87,13 +89,13 @@ final class FirstStart {
     }
 
     /**
-     * Returns the names and addresses of all members. They stay the same when a cluster moves from http to https, and
-     * when a restore gives its members other ids.
+     * Returns the addresses of all members. They stay the same when a cluster moves from http to https, when a member
+     * gets another name, and when a restore gives its members other ids.
      */
     private static Set<String> addresses(Membership membership) {
         return membership.members().stream()
                 .map(node -> Member.of(node, membership))
-                .flatMap(member -> member.peerUrls().stream().map(url -> member.name() + "=" + url.address()))
+                .flatMap(member -> member.peerUrls().stream().map(HttpUrl::address))
                 .collect(Collectors.toSet());
     }
 

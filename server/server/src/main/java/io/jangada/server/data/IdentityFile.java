@@ -21,8 +21,8 @@ import java.util.zip.CRC32C;
 
 /**
  * The file {@code MEMBER} in a data folder. It contains the {@link Identity} of its server, with one {@code key=value}
- * on each line. It is written once, at the first start. Later starts therefore need no list of members, which may have
- * changed.
+ * on each line. It is written at the first start, and only the name can change. Later starts therefore need no list of
+ * members, which may have changed.
  *
  * <p>The last line is a checksum of the other lines. Older program versions neither write nor check it.
  */
@@ -117,6 +117,7 @@ public final class IdentityFile {
 
     /** Writes the identity atomically and durably. */
     public void write(Identity identity) throws IOException {
+        boolean keepsFormat = keepsBackupFormat();
         String membership =
                 identity.initial().isNone() ? "" : HexFormat.of().formatHex(MembershipCodec.encode(identity.initial()));
         String text = "format=" + FORMAT
@@ -124,7 +125,7 @@ public final class IdentityFile {
                 + "\nmember=" + identity.self()
                 + "\nname=" + identity.name()
                 + "\ntoken=" + identity.token()
-                + "\nmembership=" + membership + "\n" + NEW_BACKUP_DEFAULT + "\n";
+                + "\nmembership=" + membership + "\n" + (keepsFormat ? "" : NEW_BACKUP_DEFAULT + "\n");
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         String lastLine = CHECKSUM + checksum(content, content.length) + "\n";
         DurableFiles.replace(file, (text + lastLine).getBytes(StandardCharsets.UTF_8));

@@ -98,9 +98,9 @@ final class BoltReader {
         return fileBytes % BoltLayout.SECTOR_BYTES == BoltLayout.DIGEST_BYTES;
     }
 
-    /** Returns the digest of the database, after comparing it with the one in the file. */
+    /** Returns the digest of a backup, after comparing it with the one in the file. */
     byte[] checkedDigest(Progress progress) throws IOException {
-        long end = hasDigest() ? fileBytes - BoltLayout.DIGEST_BYTES : fileBytes;
+        long end = fileBytes - BoltLayout.DIGEST_BYTES;
         MessageDigest digest = BoltLayout.digest();
         for (long offset = 0; offset < end; ) {
             byte[] bytes = read(offset, (int) Math.min(READ_BYTES, end - offset));
@@ -109,7 +109,7 @@ final class BoltReader {
             progress.report("Checking the file", offset, end);
         }
         byte[] computed = digest.digest();
-        if (hasDigest() && !Arrays.equals(computed, read(end, BoltLayout.DIGEST_BYTES))) {
+        if (!Arrays.equals(computed, read(end, BoltLayout.DIGEST_BYTES))) {
             throw damaged(end, "the SHA-256 digest does not match the bytes before it");
         }
         return computed;

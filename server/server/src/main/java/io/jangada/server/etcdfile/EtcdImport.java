@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,10 @@ public final class EtcdImport implements Closeable {
     /** The number of bytes that {@link #recognizes} needs. */
     public static final int START_BYTES = BoltLayout.MAGIC_AT + Integer.BYTES;
 
-    private static final Set<String> BUCKETS = Set.of(
+    /** A part of the warning for the database of a member. */
+    public static final String DATABASE_NOTE = " is the database of one member, with its changes up to log entry ";
+
+    static final Set<String> BUCKETS = Set.of(
             EtcdSchema.KEYS,
             EtcdSchema.META,
             EtcdSchema.LEASES,
@@ -84,7 +89,8 @@ public final class EtcdImport implements Closeable {
     }
 
     private void read(RecordSort events) throws IOException {
-        fileHash = ByteBuffer.wrap(file.checkedDigest(progress)).getLong();
+        fileHash = ByteBuffer.wrap(file.hasDigest() ? file.checkedDigest(progress) : digestOfContent())
+                .getLong();
         if (!file.hasBucket(EtcdSchema.KEYS) || !file.hasBucket(EtcdSchema.META)) {
             throw new IOException(name + " is a bbolt database, but not one of etcd 3: it lacks the bucket 'key' or"
                     + " 'meta'. Use a file from 'etcdctl snapshot save'");
@@ -100,11 +106,23 @@ public final class EtcdImport implements Closeable {
         events.forEach(progress, "Sorting the keys", history::add);
         history.endKey();
         if (!file.hasDigest()) {
-            notes.add(name + " is the database of one member, with its changes up to log entry " + index
-                    + ". It has no checksum. If etcd was killed, its write-ahead log (member/wal) can hold later writes"
-                    + " that were acknowledged, and a follower can lack even more. To include them, start the"
-                    + " cluster and use 'etcdctl snapshot save'.");
+            notes.add(name + DATABASE_NOTE + index + ". It has no checksum. Later writes can be in etcd's write-ahead"
+                    + " log, and on other members. A file from 'etcdctl snapshot save' has them.");
         }
+    }
+
+    /** Members that etcd's tool has restored from one backup must form one cluster, even if their pages differ. */
+    private byte[] digestOfContent() throws IOException {
+        MessageDigest digest = BoltLayout.digest();
+        for (String bucket : new TreeSet<>(BUCKETS)) {
+            file.forEach(bucket, element -> {
+                if (!bucket.equals(EtcdSchema.META) || element.name().equals(EtcdSchema.SCHEDULED_COMPACTION)) {
+                    digest.update(element.key);
+                    digest.update(element.value());
+                }
+            });
+        }
+        return digest.digest();
     }
 
     private void readMeta(BoltReader.Element element) throws IOException {
@@ -131,7 +149,7 @@ public final class EtcdImport implements Closeable {
         return new StateSummary(index, term, revision, compactRevision, keys);
     }
 
-    /** Returns a hash of the file. */
+    /** Returns a hash of a backup file, or of the content of a database. */
     public long fileHash() {
         return fileHash;
     }

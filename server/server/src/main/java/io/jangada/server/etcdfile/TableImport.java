@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the leases, users and roles in a file of etcd to records of a state. */
 final class TableImport {
@@ -104,25 +105,35 @@ final class TableImport {
     }
 
     private void addRole(BoltReader.Element element) throws IOException {
+        addAuth(RecordKeys.ROLE, element.key, AuthRecords.encode(new Role(element.name(), permissionsOf(element))));
+    }
+
+    /** Returns the permissions of a role, ordered by key. */
+    static List<Permission> permissionsOf(BoltReader.Element role) throws IOException {
         List<Permission> permissions = new ArrayList<>();
         for (var stored :
-                parse(element, io.jangada.etcd.auth.Role.parser(), "a role").getKeyPermissionList()) {
-            Permission.Type type =
-                    switch (stored.getPermType()) {
-                        case READ -> Permission.Type.READ;
-                        case WRITE -> Permission.Type.WRITE;
-                        case READWRITE -> Permission.Type.READWRITE;
-                        case UNRECOGNIZED -> throw element.damaged("a permission has an unknown type");
-                    };
-            Bytes key = EtcdSchema.bytes(stored.getKey());
-            Bytes end = EtcdSchema.bytes(stored.getRangeEnd());
-            // Old versions of etcd store ranges without keys. The store would permit the first key of such a range.
-            if (end.isEmpty() || end.equals(Bytes.wrap(new byte[1])) || key.compareTo(end) < 0) {
-                permissions.add(new Permission(type, key, end));
+                parse(role, io.jangada.etcd.auth.Role.parser(), "a role").getKeyPermissionList()) {
+            if (stored.getPermType() == io.jangada.etcd.auth.Permission.Type.UNRECOGNIZED) {
+                throw role.damaged("a permission has an unknown type");
+            }
+            Permission permission = permissionOf(stored);
+            if (permission != null) {
+                permissions.add(permission);
             }
         }
         permissions.sort(Comparator.comparing(Permission::key).thenComparing(Permission::rangeEnd));
-        addAuth(RecordKeys.ROLE, element.key, AuthRecords.encode(new Role(element.name(), permissions)));
+        return permissions;
+    }
+
+    /** Returns null if the permission permits nothing. */
+    static @Nullable Permission permissionOf(io.jangada.etcd.auth.Permission stored) {
+        Bytes key = EtcdSchema.bytes(stored.getKey());
+        Bytes end = EtcdSchema.bytes(stored.getRangeEnd());
+        // Old versions of etcd store ranges without keys. The store would permit the first key of such a range.
+        boolean hasKeys = end.isEmpty() || end.equals(Bytes.wrap(new byte[1])) || key.compareTo(end) < 0;
+        return hasKeys && stored.getPermType() != io.jangada.etcd.auth.Permission.Type.UNRECOGNIZED
+                ? new Permission(Permission.Type.valueOf(stored.getPermType().name()), key, end)
+                : null;
     }
 
     private void addAuth(byte type, byte[] name, byte[] value) throws IOException {

@@ -6,6 +6,7 @@ import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.LocalCommand;
 import io.jangada.verify.process.MetricsProbe;
 import io.jangada.verify.process.RealCluster;
+import io.jangada.verify.process.ServerCommand;
 import io.jangada.verify.process.StartScript;
 import io.jangada.verify.process.Waiting;
 import java.io.BufferedWriter;
@@ -268,9 +269,11 @@ final class ArchiveCommandsTest {
     @Test
     void pruneKeepsTheTimelinesOfTwoIdleClusters() throws IOException {
         try (RealCluster one = RealCluster.start(1, 0, Files.createDirectory(folder.resolve("one")), archiveFlags());
-                RealCluster two =
-                        RealCluster.start(1, 0, Files.createDirectory(folder.resolve("two")), archiveFlags())) {
-            awaitArchived(one);
+                RealCluster two = RealCluster.startPrepared(
+                        1, Files.createDirectory(folder.resolve("two")), archiveFlags(), flags -> {
+                            awaitArchived(one);
+                            restoreAsTheRefusalSays(flags);
+                        })) {
             awaitArchived(two);
 
             Waiting.until(
@@ -284,6 +287,14 @@ final class ArchiveCommandsTest {
                     }),
                     one::logs);
         }
+    }
+
+    private void restoreAsTheRefusalSays(List<String> flags) {
+        ChildProcess.Finished refused = ChildProcess.run(ServerCommand.server(List.of(), flags), folder, "", LIMIT);
+        assertThat(refused.exitCode()).as(refused.output()).isEqualTo(5);
+        succeed(refused.output()
+                .replaceAll("(?s).*jangada (snapshot restore [^\\r\\n]*).*", "$1")
+                .split(" "));
     }
 
     private List<String> timelineOptions() {

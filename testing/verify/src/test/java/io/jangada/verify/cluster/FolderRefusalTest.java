@@ -115,12 +115,6 @@ final class FolderRefusalTest {
     }
 
     @Test
-    void theFolderOfAnotherMember() {
-        assertThat(refusal("n2"))
-                .contains(data.toString(), "belongs to the member 'n1'", "Use a separate folder for each member");
-    }
-
-    @Test
     void aLogOfANewerVersion() throws IOException {
         Path identity = data.resolve("raft").resolve("IDENTITY");
         byte[] bytes = Files.readAllBytes(identity);
