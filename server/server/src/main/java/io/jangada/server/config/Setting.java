@@ -11,7 +11,7 @@ import java.util.Optional;
  * <p>Settings that etcd has too use etcd's name and value format.
  */
 public enum Setting {
-    NAME("name", "NAME", "default", "Permanent, unique name of this member."),
+    NAME("name", "NAME", "default", "Unique name of this member."),
     DATA_DIR("data-dir", "FOLDER", "<name>.jangada", "Folder of the log and the store; each member needs its own."),
     WAL_DIR("wal-dir", "FOLDER", "the data folder", "Folder for the log, such as one on a faster disk."),
     LISTEN_CLIENT_URLS(

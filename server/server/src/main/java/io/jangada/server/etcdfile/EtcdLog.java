@@ -158,7 +158,7 @@ final class EtcdLog {
             if (frame == 0) {
                 return; // etcd fills a new file with zeros.
             }
-            long length = frame << 8 >>> 8;
+            long length = (frame << 8) >>> 8;
             if (length > MAX_RECORD_BYTES) {
                 throw damaged(file, offset);
             }
