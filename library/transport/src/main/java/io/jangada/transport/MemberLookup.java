@@ -1,5 +1,8 @@
 package io.jangada.transport;
 
+import java.util.List;
+import io.jangada.transport.tls.Port;
+import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.Membership;
 import io.jangada.transport.tls.TlsSetup;
@@ -29,10 +32,18 @@ public record MemberLookup(ClusterId cluster, Membership membership) {
      */
     public static MemberLookup ask(InetSocketAddress node, String ownAddress, @Nullable PeerTls tls)
             throws IOException {
-        try (TlsSetup credentials = tls == null ? null : tls.open()) {
+        return ask(node, ownAddress, tls, Protection.NONE);
+    }
+
+    /** Asks as {@link #ask(InetSocketAddress, String, PeerTls)} does, but with this protection if there is no TLS. */
+    public static MemberLookup ask(
+            InetSocketAddress node, String ownAddress, @Nullable PeerTls tls, Protection protection)
+            throws IOException {
+        PeerTls rules = PeerTls.orRulesOf(tls, protection);
+        try (TlsSetup credentials = tls == null ? Port.PEERS.open(protection, false, List.of(node)) : tls.open()) {
             byte[] request = Greeting.lookup(ownAddress).encode();
             MembersAnswer members =
-                    MembersAnswer.decode(new BlockingExchange(node, TIMEOUT_MILLIS).run(request, tls, credentials));
+                    MembersAnswer.decode(new BlockingExchange(node, TIMEOUT_MILLIS).run(request, rules, credentials));
             return new MemberLookup(members.cluster(), members.membership());
         } catch (MalformedFrameException e) {
             throw new IOException(e.getMessage(), e);

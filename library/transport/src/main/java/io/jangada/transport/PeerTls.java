@@ -2,6 +2,7 @@ package io.jangada.transport;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.Protection;
 import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.tls.TlsSetup;
 import java.io.IOException;
@@ -68,7 +69,7 @@ public final class PeerTls {
 
     /**
      * Uses PEM files. They are read again when they change: new connections use the new content, and existing ones
-     * continue. An expiry is logged 30 days ahead.
+     * continue unless their authority was removed. An expiry is logged 30 days ahead.
      *
      * @param certificates the certificate of this node, followed by the intermediate certificates of its chain
      * @param key the private key of this certificate, without a password
@@ -173,6 +174,11 @@ public final class PeerTls {
     public Optional<Instant> earliestExpiry() {
         TlsSetup credentials = latest.get();
         return credentials == null ? Optional.empty() : credentials.expiry();
+    }
+
+    /** Returns these settings, or else those for a secret, which needs none of the rules for certificates. */
+    static PeerTls orRulesOf(@Nullable PeerTls tls, Protection protection) {
+        return tls != null ? tls : withoutAuthentication().withPlainText(protection.acceptsPlainText());
     }
 
     boolean hasClientCertificate() {

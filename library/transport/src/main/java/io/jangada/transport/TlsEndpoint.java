@@ -58,9 +58,7 @@ final class TlsEndpoint implements AutoCloseable {
         InetSocketAddress reached = requireNonNullElse(config.advertised(), config.listen());
         TlsSetup credentials =
                 tls != null ? tls.open() : Port.PEERS.open(protection, true, List.of(config.listen(), reached));
-        // A secret needs none of the rules for certificates.
-        PeerTls rules =
-                tls != null ? tls : PeerTls.withoutAuthentication().withPlainText(protection.acceptsPlainText());
+        PeerTls rules = PeerTls.orRulesOf(tls, protection);
         return credentials == null ? null : new TlsEndpoint(rules, credentials, config, directory);
     }
 

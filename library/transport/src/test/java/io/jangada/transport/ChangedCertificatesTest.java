@@ -103,7 +103,7 @@ class ChangedCertificatesTest {
     }
 
     @Test
-    void anAuthorityIsReplacedWithoutALostConnection() throws Exception {
+    void onlyTheRemovalOfAnAuthorityEndsItsConnections() throws Exception {
         KeyedCertificate before = TlsFolder.authority("first CA");
         KeyedCertificate after = TlsFolder.authority("second CA");
         KeyedCertificate unused = before.issue(TlsFolder.peer("unused", HOST));
@@ -122,23 +122,19 @@ class ChangedCertificatesTest {
         }
         exchange();
         awaitChange();
-        for (NodeId node : NODES) {
-            folderOf(node).write("ca.crt", after.certificatePem());
-        }
-        exchange();
-        awaitChange();
         exchange();
         for (TcpTransport transport : transports.values()) {
             assertThat(transport.stats().connectionsOpened()).isEqualTo(2);
             assertThat(transport.stats().dropped()).isZero();
         }
 
-        of(transports, N3).close();
-        start(N3);
-        of(receivers, N3).nextConnected();
-        of(receivers, N3).nextConnected();
-        of(receivers, N1).nextConnected();
-        of(receivers, N2).nextConnected();
+        folderOf(N1).write("ca.crt", after.certificatePem());
+        log.awaitAny("lost the connection to node 3", "has been removed");
+        log.awaitAny("connection of node 3 from", "has been removed");
+        // The nodes connect again with their new certificates.
+        for (NodeId node : List.of(N1, N1, N2, N3)) {
+            of(receivers, node).nextConnected();
+        }
         exchange();
     }
 

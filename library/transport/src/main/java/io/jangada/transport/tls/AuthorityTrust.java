@@ -1,5 +1,13 @@
 package io.jangada.transport.tls;
 
+import java.util.WeakHashMap;
+import java.util.LinkedHashSet;
+import java.util.Date;
+import java.util.Comparator;
+import java.util.Collections;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.CertStore;
+import java.security.cert.CertPathBuilder;
 import io.jangada.api.internal.SafeText;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -35,19 +43,28 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
     private final InstantSource clock;
     private volatile Anchors anchors;
 
+    /** The certificates that lead to an authority. Open connections are checked often, and signatures are slow. */
+    private final Set<X509Certificate> signed =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     /** The trust manager of the JDK for some authorities. */
     private record Anchors(Set<X509Certificate> authorities, X509ExtendedTrustManager trust) {
 
         static Anchors of(Set<X509Certificate> authorities) throws GeneralSecurityException {
-            Set<TrustAnchor> anchors = authorities.stream()
-                    .map(certificate -> new TrustAnchor(certificate, null))
-                    .collect(Collectors.toSet());
-            PKIXBuilderParameters rules = new PKIXBuilderParameters(anchors, new X509CertSelector());
-            rules.setRevocationEnabled(false);
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(new CertPathTrustManagerParameters(rules));
+            factory.init(new CertPathTrustManagerParameters(rules(authorities, new X509CertSelector())));
             return new Anchors(authorities, (X509ExtendedTrustManager) factory.getTrustManagers()[0]);
         }
+    }
+
+    private static PKIXBuilderParameters rules(Set<X509Certificate> authorities, X509CertSelector target)
+            throws GeneralSecurityException {
+        Set<TrustAnchor> anchors = authorities.stream()
+                .map(certificate -> new TrustAnchor(certificate, null))
+                .collect(Collectors.toSet());
+        PKIXBuilderParameters rules = new PKIXBuilderParameters(anchors, target);
+        rules.setRevocationEnabled(false);
+        return rules;
     }
 
     /**
@@ -58,7 +75,10 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
      */
     AuthorityTrust(Set<X509Certificate> authorities, Revocations revocations, InstantSource clock)
             throws GeneralSecurityException {
-        this.authorities = authorities;
+        // A chain can omit an authority of this set, so the check of the chain would miss its revocation.
+        this.authorities = authorities.stream()
+                .filter(authority -> !revocations.contain(authority))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
         this.revocations = revocations;
         this.clock = clock;
         this.anchors = Anchors.of(authorities);
@@ -99,6 +119,32 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
                         text, new CertPathValidatorException(text, null, null, -1, BasicReason.REVOKED));
             }
         }
+        signed.add(chain[0]);
+    }
+
+    /** Returns whether the chain of an open connection leads to one of these authorities, even if it has expired. */
+    boolean hasSigned(X509Certificate[] chain) {
+        if (signed.contains(chain[0])) {
+            return true;
+        }
+        Instant now = clock.instant();
+        Instant allValid = Arrays.stream(chain)
+                .map(certificate -> certificate.getNotBefore().toInstant())
+                .filter(start -> !start.isAfter(now))
+                .max(Comparator.naturalOrder())
+                .orElse(now);
+        X509CertSelector target = new X509CertSelector();
+        target.setCertificate(chain[0]);
+        try {
+            PKIXBuilderParameters rules = rules(authorities, target);
+            rules.setDate(Date.from(allValid));
+            rules.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(List.of(chain))));
+            CertPathBuilder.getInstance("PKIX").build(rules);
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+        signed.add(chain[0]);
+        return true;
     }
 
     private String explain(X509Certificate[] chain, GeneralSecurityException problem, Instant now) {

@@ -21,8 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The certificates and keys in a PEM file. Text outside of its blocks is ignored. Each {@link IOException} contains the
- * path, the reason and what to do.
+ * The certificates and keys in a PEM file. A block starts a line, so a comment contains none. Text outside of the
+ * blocks is ignored. Each {@link IOException} contains the path, the reason and what to do.
  */
 public final class PemFile {
     /** More than enough for the certificates of public authorities or a revocation list with 100,000 entries. */
@@ -30,6 +30,10 @@ public final class PemFile {
 
     private static final String BEGIN = "-----BEGIN ";
     private static final String DASHES = "-----";
+
+    /** A block with only a byte order mark or spaces between it and the start of its line, or the previous block. */
+    private static final Pattern START =
+            Pattern.compile("(?:\\G|(?<=[\\r\\n]))(?:\\xEF\\xBB\\xBF)?([ \\t]*+)" + BEGIN);
 
     /** The label of a block and the end of its first line (RFC 7468, §3). */
     private static final Pattern LABEL = Pattern.compile("([ -,.-~]{1,64})-----");
@@ -153,19 +157,26 @@ public final class PemFile {
     List<Block> blocks() throws IOException {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         List<Block> blocks = new ArrayList<>();
+        Matcher begin = START.matcher(text);
         Matcher start = LABEL.matcher(text);
-        int begin = text.indexOf(BEGIN);
-        while (begin >= 0) {
-            if (!start.region(begin + BEGIN.length(), text.length()).lookingAt()) {
+        int position = 0;
+        while (begin.find(position)) {
+            // Other programs skip such a block. If it is a revocation list, that would grant access.
+            if (!begin.group(1).isEmpty() || (position > 0 && begin.start() == position)) {
+                throw problem("block " + (blocks.size() + 1) + " does not start a line. Move its '" + BEGIN
+                        + "' to the start of a line, or put '#' before it");
+            }
+            if (!start.region(begin.end(), text.length()).lookingAt()) {
                 throw problem("the first line of block " + (blocks.size() + 1) + " is damaged. Write the file again");
             }
             String label = start.group(1);
-            int end = text.indexOf("-----END " + label + DASHES, start.end());
+            String last = "-----END " + label + DASHES;
+            int end = text.indexOf(last, start.end());
             if (end < 0) {
                 throw problem("it ends within a block (" + BEGIN + label + "). Write the file completely");
             }
             blocks.add(new Block(label, decode(label, text.substring(start.end(), end))));
-            begin = text.indexOf(BEGIN, end);
+            position = end + last.length();
         }
         return blocks;
     }
@@ -175,9 +186,9 @@ public final class PemFile {
             throw passwordProblem();
         }
         try {
-            return Base64.getMimeDecoder().decode(body);
+            return Base64.getDecoder().decode(body.replaceAll("\\s", ""));
         } catch (IllegalArgumentException e) {
-            throw new IOException(text("its block " + label + " is damaged. Write the file again"), e);
+            throw problem("its block " + label + " is damaged, or has a comment inside. Write the file again", e);
         }
     }
 

@@ -77,7 +77,8 @@ public enum Port {
                         + " certificates instead, call tls(). To use no protection, call insecure()";
     }
 
-    private static boolean isLocal(InetSocketAddress address) {
+    /** Returns whether only this machine can reach an address. Looks up a host name. */
+    public static boolean isLocal(InetSocketAddress address) {
         try {
             return SocketPath.of(address) != null
                     || Arrays.stream(InetAddress.getAllByName(address.getHostString()))

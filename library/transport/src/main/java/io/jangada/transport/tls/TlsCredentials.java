@@ -163,6 +163,10 @@ public final class TlsCredentials {
         if (trustManager instanceof SecretTrust secrets) {
             return secrets.accepts(other) ? null : "its secret has been removed";
         }
+        if (trustManager instanceof AuthorityTrust trusted && !trusted.hasSigned(other)) {
+            return "the authority of " + CertificateText.describe(other[0])
+                    + " has been removed; use a certificate of a trusted one";
+        }
         return Stream.of(other)
                 .filter(this::isRevoked)
                 .findFirst()

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The credentials in files, which it reads again after they have changed. Only new connections use new credentials;
- * existing ones continue.
+ * The credentials in files, which it reads again after they have changed. New connections use the new credentials,
+ * and listeners check the open ones again.
  *
  * <p>Changed files are used when their content has stayed the same from one check to the next, so that a file is not
  * read while it is being written. If they cannot be used, or would replace valid certificates by ones that are not

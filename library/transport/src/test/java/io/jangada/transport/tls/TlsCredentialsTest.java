@@ -195,6 +195,50 @@ class TlsCredentialsTest {
         assertThatThrownBy(() -> TlsCredentials.read(files)).hasMessageContaining("ca.crt does not exist");
     }
 
+    @Test
+    void aCommentGrantsNothing() throws Exception {
+        String old = TlsFolder.authority("Old CA").certificatePem();
+        String current = AUTHORITY.certificatePem();
+        for (String text : List.of(
+                old.replaceAll("(?m)^", "# ") + current,
+                current + old.replaceAll("(?m)^", "//"),
+                "#" + old + current,
+                "# \u00c5" + old + current,
+                "\ufeff" + current.replace("\n", "\r\n"),
+                "# a note\n\ufeff" + current)) {
+            assertThat(PemFile.read(folder.write("ca.crt", text)).certificates())
+                    .containsExactly(AUTHORITY.certificate());
+        }
+        TlsFiles files = folder.write(OWN, AUTHORITY);
+        assertProblem(files, "ca.crt", old.replaceAll("(?m)^(?!-)", "# ") + current, "has a comment");
+        assertProblem(files, "ca.crt", current + old.indent(2), "block 2 does not start a line");
+        assertProblem(files, "ca.crt", current.strip() + old, "block 2 does not start a line");
+    }
+
+    @Test
+    void anOpenConnectionEndsWithItsAuthorityButNotWithItsValidity() throws Exception {
+        KeyedCertificate old = TlsFolder.authority("Test CA");
+        CertificateProfile past = TlsFolder.peer("n2", "n2").withValidity(Instant.EPOCH, Instant.EPOCH.plusSeconds(1));
+        X509Certificate[] chain = {old.issue(past).certificate()};
+        assertThat(TlsCredentials.read(folder.write(OWN, AUTHORITY, old)).revocationOf(chain))
+                .isNull();
+        assertThat(TlsCredentials.read(folder.write(OWN, AUTHORITY)).revocationOf(chain))
+                .contains("CN=n2", "has been removed");
+    }
+
+    @Test
+    void aRevokedAuthorityIsNotTrusted() throws Exception {
+        KeyedCertificate middle = AUTHORITY.issue(CertificateProfile.authority("Middle", Duration.ofDays(1)));
+        X509Certificate[] chain = {middle.issue(TlsFolder.peer("n2", "n2")).certificate()};
+        TlsFiles files = folder.write(OWN, AUTHORITY, middle);
+        Path list = folder.write("ca.crl", RevocationLists.pem(AUTHORITY, middle.certificate()));
+        TlsFiles revoking = new TlsFiles(files.certificates(), files.key(), files.authorities(), list);
+        trust(files).checkClientTrusted(chain, "UNKNOWN");
+        assertThatThrownBy(() -> trust(revoking).checkClientTrusted(chain, "UNKNOWN"))
+                .hasMessageContaining("none of the trusted authorities");
+        assertThat(TlsCredentials.read(revoking).revocationOf(chain)).isNotNull();
+    }
+
     private void assertProblem(TlsFiles files, String name, String content, String problem) throws IOException {
         folder.write(name, content);
         assertThatThrownBy(() -> TlsCredentials.read(files))
