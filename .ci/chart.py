@@ -137,7 +137,7 @@ def check_names():
 
     def upgrade(values):
         helm("upgrade", "--install", "shop", shop, "--set=global.team=x,b.nameOverride=kv,c.fullnameOverride=own",
-             "--set=" + values)
+             "--set=a.insecure=true,b.insecure=true,c.insecure=true", "--set=" + values)
         sets = api("GET", "/apis/apps/v1/statefulsets?labelSelector=app.kubernetes.io/instance%3Dshop")["items"]
         return {each["metadata"]["name"]: each["spec"]["selector"]["matchLabels"]["app.kubernetes.io/name"]
                 for each in sets}
@@ -150,6 +150,14 @@ def check_names():
         outcome = str(e)
     assert "Set fullnameOverride to shop." in outcome, outcome
     print("ok: subcharts get their own names and selectors, and an upgrade does not rename a cluster")
+
+
+def check_waiver():
+    render = ["helm", "template", "store", CHART, "--is-upgrade"]
+    plain = subprocess.run(render, capture_output=True, text=True)
+    assert plain.returncode != 0 and "set insecure=true" in plain.stderr, plain
+    assert "JANGADA_INSECURE" in run(*render, "--set=insecure=true")
+    assert "JANGADA_INSECURE" not in run(*render, "--set=tls.secretName=store-tls")
 
 
 def check_rules():
@@ -336,7 +344,8 @@ def start_from_backup(kubelet, client, backup):
 
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-run("helm", "lint", "--strict", CHART)
+run("helm", "lint", "--strict", CHART, "--set=tls.secretName=store-tls")
+check_waiver()
 try:
     with contextlib.ExitStack() as stack:
         start_kubernetes(stack)

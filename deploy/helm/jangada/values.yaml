@@ -35,6 +35,9 @@ ports:
 
 clusterDomain: cluster.local
 
+# The chart needs tls.secretName, or this waiver. Every pod that reaches a plain port can read and change all data.
+insecure: false
+
 tls:
   # A secret with tls.crt, tls.key and ca.crt. Clients and members then need a certificate of that authority.
   secretName: ""

@@ -1,6 +1,10 @@
 {{- $name := include "jangada.name" . }}
 {{- $host := printf "$(JANGADA_NAME).%s-peers.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain }}
 {{- $peerSecret := include "jangada.peerSecret" . }}
+{{- $insecure := eq (toString .Values.insecure) "true" }}
+{{- if not (or .Values.tls.secretName $insecure) }}
+{{- fail "Cannot open the ports without protection: every pod could read and change all data. Set tls.secretName to a secret with tls.crt, tls.key and ca.crt. To run in plain text, or to upgrade a cluster that does, set insecure=true." }}
+{{- end }}
 {{- /* Charts up to 0.4.0 ignore the overrides, so an upgrade can bring a new name without a change of the values. */}}
 {{- if ne $name .Release.Name }}
 {{- $old := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
@@ -90,6 +94,10 @@ spec:
               value: {{ include "jangada.scheme" . }}://{{ $host }}:{{ .Values.ports.client }}
             - name: JANGADA_INITIAL_ADVERTISE_PEER_URLS
               value: {{ if $peerSecret }}https{{ else }}http{{ end }}://{{ $host }}:{{ .Values.ports.peer }}
+            {{- if $insecure }}
+            {{- /* Not in the file of the settings: during an upgrade, pods of 0.7.0 would reject that key. */}}
+            - {name: JANGADA_INSECURE, value: "true"}
+            {{- end }}
             {{- include "jangada.clientEnv" . | nindent 12 }}
             {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}

@@ -38,7 +38,7 @@ record PropertyNames(ConfigurableEnvironment environment) {
                 | (ADVERTISE|AUTH|AUTO_COMPACTION|BACKUP|ENABLE|INITIAL|LOG|MAX|QUOTA|REPORTED|WATCH)_\\w+
                 | LISTEN_\\w+_URLS|CONSOLE\\w*|SNAPSHOT_(COUNT|BYTES|CATCHUP_ENTRIES)|STRICT_AUTH
                 | (PEER_)?(CLIENT_)?((CERT|KEY|TRUSTED_CA|CRL)_FILE|CERT_AUTH|CERT_ALLOWED_(CN|HOSTNAME)|AUTO_TLS)
-                | TLS_(MIN|MAX)_VERSION|CIPHER_SUITES|REQUIRE_TLS|PEER_ALLOW_PLAIN_TEXT)
+                | TLS_(MIN|MAX)_VERSION|CIPHER_SUITES|REQUIRE_TLS|SECRET_FILE|PEER_ALLOW_PLAIN_TEXT)
             """, Pattern.COMMENTS);
 
     static boolean isForeign(String name, @Nullable Object value) {

@@ -24,7 +24,8 @@ final class PasswordInput {
     String read(String user) throws IOException {
         if (!interactive) {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-            return requireNotEmpty(Objects.requireNonNullElse(line, ""));
+            // Editors on Windows start a file with a byte order mark.
+            return requireNotEmpty(Objects.requireNonNullElse(line, "").replaceFirst("^\\uFEFF", ""));
         }
         Optional<Console> terminal = Optional.ofNullable(StandardOutput.isTerminal() ? System.console() : null);
         Console console = terminal.orElseThrow(() -> new ConfigException("Cannot ask for the password of " + user

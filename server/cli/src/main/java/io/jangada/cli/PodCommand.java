@@ -80,7 +80,7 @@ final class PodCommand extends ClientCommand {
                 .filter(name -> config.advertisePeerUrl().host().startsWith(name + "."))
                 .orElseThrow(() -> new ConfigException("Cannot run '" + config.name() + "' at "
                         + config.advertisePeerUrl() + " as a pod. Set name to the name of the pod, such as store-0, and"
-                        + " initial-advertise-peer-urls to its DNS name, such as http://store-0.store-peers:2380."));
+                        + " initial-advertise-peer-urls to its DNS name, such as https://store-0.store-peers:2380."));
         ReplicaCount replicas = new ReplicaCount(apiServer(), account, pod.set());
         new PodFolder(pod, config, this::endpoints, replicas, foundingPort, first).prepare();
         SurplusRemoval removal = new SurplusRemoval(pod, this::endpoints, replicas);

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code jangada secret}: creates the files for the method {@code secret} of the library's builders. */
-@Command(name = "secret", description = "Creates the secrets of programs that use the library.")
+/** {@code jangada secret}: creates the files for {@code secret-file}, and for the builders of the library. */
+@Command(name = "secret", description = "Creates the secrets of servers, and of programs that use the library.")
 final class SecretCommand extends CommandGroup {
     private static final String MEMBERS = "The secret of the members.";
     private static final String FILE = "The new file, which only this user can read.";

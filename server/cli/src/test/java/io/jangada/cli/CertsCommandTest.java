@@ -1,7 +1,24 @@
 package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+import java.util.Map;
+import java.util.HashMap;
+import java.net.InetSocketAddress;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.MemberLookup;
+import io.jangada.server.config.Settings;
+import io.jangada.server.config.Setting;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.ConfigReader;
+import io.jangada.server.JangadaServer;
+import io.jangada.ports.FreePorts;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFiles;
 import java.io.IOException;
@@ -78,6 +95,55 @@ class CertsCommandTest {
                     .contains("\"peerURLs\":[\"" + cluster.peerUrl(2) + "\"]")
                     .contains("https://127.0.0.1");
         }
+    }
+
+    /** The server runs on the loopback address instead of the one in its settings. */
+    @Test
+    @Tag("slow")
+    void theSetUpInTheErrorAboutOpenPortsWorks() throws Exception {
+        List<Integer> ports = FreePorts.take(2);
+        Map<Setting, String> flags = new HashMap<>(Map.of(
+                Setting.NAME, "n1",
+                Setting.LISTEN_CLIENT_URLS, "http://192.0.2.1:" + ports.get(0),
+                Setting.LISTEN_PEER_URLS, "http://192.0.2.1:" + ports.get(1),
+                Setting.INITIAL_CLUSTER, "n1=http://192.0.2.1:" + ports.get(1)));
+        flags.put(Setting.DATA_DIR, folder.resolveSibling("data").toString());
+        String advice = String.valueOf(catchThrowable(() -> config(flags, "192.0.2.1")));
+        List<String> get = List.of("get", "key", "--timeout=60000", "--endpoints=https://127.0.0.1:" + ports.get(0));
+        List<String> credentials = List.of();
+        for (String line : advice.lines().filter(text -> text.startsWith(" ")).toList()) {
+            List<String> words = Stream.of(line.strip().split(" "))
+                    .map(word -> word.matches("certs/.*|.*\\.secret") ? folder.resolveSibling(word) + "" : word)
+                    .toList();
+            String[] arguments = words.stream().skip(line.contains(" certs ") ? 2 : 1).toArray(String[]::new);
+            if (words.get(0).equals("jangada")) {
+                assertThat(line.contains(" certs ") ? certs(arguments) : run(arguments)).isZero();
+            } else if (words.get(0).equals("--cacert")) {
+                credentials = words;
+            } else {
+                for (int i = 0; i < words.size(); i += 2) {
+                    flags.put(Setting.ofKey(words.get(i).substring(2)).orElseThrow(), words.get(i + 1));
+                }
+            }
+        }
+        assertThat(config(flags, "192.0.2.1").listenClientUrls()).allMatch(HttpUrl::secure);
+        CountDownLatch ready = new CountDownLatch(1);
+        JangadaServer server = JangadaServer.start(config(flags, "127.0.0.1"), new TestCluster.Ready(ready));
+        try (server) {
+            assertThat(ready.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(run(Stream.concat(get.stream(), credentials.stream()).toArray(String[]::new))).isZero();
+            Stream<String> stranger = Stream.concat(get.stream(), credentials.stream().limit(2));
+            assertThat(run(stranger.toArray(String[]::new))).isNotZero();
+            InetSocketAddress peer = InetSocketAddress.createUnresolved("127.0.0.1", ports.get(1));
+            assertThatThrownBy(() -> MemberLookup.ask(peer, "127.0.0.1:1", PeerTls.withoutAuthentication()))
+                    .hasMessageContaining("does not prove a secret");
+        }
+    }
+
+    private static ServerConfig config(Map<Setting, String> flags, String host) {
+        Settings settings = new Settings();
+        flags.forEach((setting, value) -> settings.put(setting, value.replace("192.0.2.1", host), "test"));
+        return ConfigReader.read(null, settings, Map.of());
     }
 
     @Test

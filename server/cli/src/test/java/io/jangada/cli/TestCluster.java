@@ -86,7 +86,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    private record Ready(CountDownLatch latch) implements ServerEvents {
+    record Ready(CountDownLatch latch) implements ServerEvents {
         @Override
         public void serving() {
             latch.countDown();

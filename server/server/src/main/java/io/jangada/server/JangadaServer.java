@@ -2,6 +2,7 @@ package io.jangada.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.transport.tls.Port;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Clock;
@@ -43,7 +44,6 @@ import io.jangada.transport.PeerTls;
 import io.jangada.transport.tls.TlsSetup;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -139,6 +139,10 @@ public final class JangadaServer implements AutoCloseable {
             if (peers != null && peers.files() != null) {
                 TlsSetup.ofFiles("peers", peers.files(), peers.client()).close();
             }
+            TlsSetup secret = Port.PEERS.open(config.security().peerProtection(), true, List.of());
+            if (secret != null) {
+                secret.close();
+            }
         } catch (IOException e) {
             throw new StartException("cannot use TLS for peers: " + e.getMessage(), e);
         }
@@ -165,7 +169,6 @@ public final class JangadaServer implements AutoCloseable {
                 network == null ? config.listenPeerUrls() : "in this JVM",
                 data.place(),
                 ProductVersion.CURRENT);
-        warnOfPlainText();
         warnOfSmallBudget();
         nodes = new NodeFactory(config, data, identity, network, tls);
         NodeFactory.Started started = startNode();
@@ -261,23 +264,6 @@ public final class JangadaServer implements AutoCloseable {
         events.failed(failure.isPassing() ? cause : failure);
     }
 
-    private void warnOfPlainText() {
-        for (HttpUrl url : exposed(config.listenPeerUrls())) {
-            LOG.warn(
-                    "members connect to {} without TLS: everyone who can reach this address can change all data. Use"
-                            + " https:// and --peer-cert-file, or a network of your own",
-                    url);
-        }
-        List<HttpUrl> clientUrls = new ArrayList<>(config.listenClientUrls());
-        clientUrls.addAll(config.listeners().httpUrls());
-        for (HttpUrl url : exposed(clientUrls)) {
-            LOG.warn(
-                    "clients connect to {} without TLS: everyone who can reach this address can read and write all"
-                            + " keys. Use https:// and --cert-file, or a network of your own",
-                    url);
-        }
-    }
-
     private void warnOfSmallBudget() {
         long neededBytes = BUDGET_PER_REQUEST_BYTE * config.limits().maxRequestBytes();
         if (neededBytes > budget.limitBytes()) {
@@ -289,10 +275,6 @@ public final class JangadaServer implements AutoCloseable {
                     // The budget is a third of the heap, which is half of the memory above 128 MiB.
                     128 * (2 + ((7 * neededBytes) >> 27)));
         }
-    }
-
-    private static List<HttpUrl> exposed(List<HttpUrl> urls) {
-        return urls.stream().filter(url -> !url.secure() && !url.isLoopback()).toList();
     }
 
     /** Returns the port for clients; one of them if the server listens on several. */

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Opens the store of a server and starts its Raft node.
  *
  * @param network connects the members if they run in this JVM; null if they use TCP
- * @param tls how this member connects to others; null without TLS
+ * @param tls how this member connects to others; null with a secret or without TLS
  */
 record NodeFactory(
         ServerConfig config,
@@ -118,7 +118,7 @@ record NodeFactory(
             if (tls != null) {
                 node.tls(tls);
             } else {
-                node.insecure();
+                node.protectLike(config.security()::peerProtection);
             }
         }
         RaftNode<KvResponse> started = node.start();
@@ -154,10 +154,10 @@ record NodeFactory(
                 .withMaxTailBytes(Math.min(TAIL_BYTES, share));
     }
 
-    /** Returns how this member connects to others; null without TLS. */
+    /** Returns how this member connects to others; null with a secret or without TLS. */
     static @Nullable PeerTls peerTls(SecuritySettings security) {
         PeerTlsSettings settings = security.peers();
-        if (settings == null) {
+        if (settings == null || settings.secret() != null) {
             return null;
         }
         TlsFiles files = settings.files();

@@ -3,6 +3,9 @@ package io.jangada.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.server.config.HttpUrl;
+import org.junit.jupiter.api.Tag;
+import io.jangada.transport.Secrets;
 import com.google.protobuf.ByteString;
 import io.jangada.etcd.rpc.Member;
 import io.jangada.etcd.rpc.MemberAddRequest;
@@ -40,6 +43,43 @@ class JoiningTest {
 
     JoiningTest(@TempDir Path folder) {
         this.folder = folder;
+    }
+
+    @Test
+    @Tag("slow")
+    void aPlainClusterGetsASecretMemberByMemberAndThenAdmitsOnlyItsHolders() throws Exception {
+        Secrets.create(folder.resolve("secret"));
+        Secrets.create(folder.resolve("other"));
+        try (TestServers servers = new TestServers(folder, 2, Map.of())) {
+            servers.start(0, 1);
+            Map<Setting, String> settings = new HashMap<>();
+            String cluster = ("n1=" + servers.peerUrl(0) + ",n2=" + servers.peerUrl(1)).replace("http", "https");
+            settings.put(Setting.INITIAL_CLUSTER, cluster);
+            settings.put(Setting.SECRET_FILE, folder.resolve("secret").toString());
+            for (int step = 0; step < 4; step++) {
+                int member = step % 2;
+                servers.endpoint(member).kv().put(PutRequest.newBuilder().setKey(KEY).build());
+                servers.stop(member);
+                settings.put(Setting.LISTEN_PEER_URLS, servers.peerUrl(member).replace("http", "https"));
+                settings.put(Setting.PEER_ALLOW_PLAIN_TEXT, Boolean.toString(step < 2));
+                servers.start(member, settings);
+            }
+            long id = await(servers, 1, member -> member.getPeerURLs(0).startsWith("https")).getID();
+            servers.endpoint(0).cluster().memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+            servers.stop(1);
+            servers.endpoint(0)
+                    .cluster()
+                    .memberAdd(MemberAddRequest.newBuilder()
+                            .addPeerURLs(settings.get(Setting.LISTEN_PEER_URLS))
+                            .build());
+            assertThatThrownBy(() -> servers.start(1, existing("plain"))).hasMessageContaining("does not use TLS");
+            settings.putAll(existing("new"));
+            Map<Setting, String> stranger = new HashMap<>(settings);
+            stranger.put(Setting.SECRET_FILE, folder.resolve("other").toString());
+            assertThatThrownBy(() -> servers.start(1, stranger)).hasMessageContaining("does not prove a secret");
+            servers.start(1, settings);
+            await(servers, 1, member -> !member.getIsLearner());
+        }
     }
 
     @Test
@@ -135,9 +175,10 @@ class JoiningTest {
     }
 
     private static Member await(TestServers servers, int server, Predicate<Member> wanted) throws InterruptedException {
+        HttpUrl url = HttpUrl.parse(servers.peerUrl(server));
         while (true) {
             for (Member member : members(servers)) {
-                if (member.getPeerURLs(0).equals(servers.peerUrl(server)) && wanted.test(member)) {
+                if (HttpUrl.parse(member.getPeerURLs(0)).hasAddressOf(url) && wanted.test(member)) {
                     return member;
                 }
             }

@@ -1,5 +1,6 @@
 package io.jangada.server.command;
 
+import java.util.stream.Stream;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.DefaultFolder;
@@ -93,6 +94,9 @@ final class EtcdSettings {
         if (settings.get(Setting.DATA_DIR).isEmpty() && MemberName.isValid(value(Setting.NAME))) {
             addDefault(Setting.DATA_DIR, DefaultFolder.of(Path.of(""), value(Setting.NAME), DefaultFolder.ETCD, true));
         }
+        // Installers cannot add a flag that etcd lacks, so the URL that they choose is the waiver.
+        addDefault(Setting.INSECURE, "true");
+        ignoreLimitsOfUnusedTls();
         if (settings.get(Setting.HEARTBEAT_INTERVAL).isPresent()) {
             // The interval was chosen for the default timeout of etcd.
             addDefault(Setting.ELECTION_TIMEOUT, "1000");
@@ -116,6 +120,17 @@ final class EtcdSettings {
         others.forEach(other -> judge(other, restart));
         logLines.forEach(Runnable::run);
         return config;
+    }
+
+    /** The sample file of etcd has these settings beside http://. They only restrict connections that use TLS. */
+    private void ignoreLimitsOfUnusedTls() {
+        if (Stream.of(Setting.LISTEN_CLIENT_URLS, Setting.LISTEN_CLIENT_HTTP_URLS, Setting.LISTEN_METRICS_URLS)
+                .noneMatch(urls -> value(urls).matches("(?is)(.*,)?\\s*(https|unixs):.*"))) {
+            for (Setting limit : List.of(Setting.CIPHER_SUITES, Setting.TLS_MIN_VERSION, Setting.TLS_MAX_VERSION)) {
+                settings.get(limit).ifPresent(given -> logIgnored(limit.key(), given.place(), "no client URL has TLS"));
+                settings.remove(limit);
+            }
+        }
     }
 
     private void judge(Other other, boolean restart) {

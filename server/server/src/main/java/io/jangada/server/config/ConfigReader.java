@@ -39,7 +39,11 @@ public final class ConfigReader {
      * @throws ConfigException if the configuration is invalid
      */
     public static ServerConfig read(@Nullable Path file, Settings flags, Map<String, String> environment) {
-        return new ConfigReader(merge(file, flags, environment), false).read();
+        ConfigReader reader = new ConfigReader(merge(file, flags, environment), false);
+        ServerConfig config = reader.read();
+        new TlsReader(reader).requireEffect(config);
+        new OpenPorts(reader, config).requireProtected();
+        return config;
     }
 
     /**

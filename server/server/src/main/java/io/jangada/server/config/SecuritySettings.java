@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.api.Protection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,4 +19,11 @@ public record SecuritySettings(
         AllowedNames allowedPeers,
         TokenSettings tokens,
         boolean strictAuth,
-        ConsoleSettings console) {}
+        ConsoleSettings console) {
+    /** Returns the protection of the connections between members, unless they use certificates. */
+    public Protection peerProtection() {
+        return peers == null || peers.secret() == null
+                ? Protection.NONE
+                : new Protection(peers.secret(), false, peers.plainText());
+    }
+}

@@ -86,6 +86,12 @@ public enum Setting {
             "false",
             "Whether other machines may use the console while authentication is disabled."),
     CONSOLE_HOSTS("console-hosts", "NAMES", "none", "Further host names of the console, separated by commas."),
+    INSECURE("insecure", "true|false", "false", "Whether to allow unprotected ports that other machines can reach."),
+    SECRET_FILE(
+            "secret-file",
+            "FILE",
+            "none",
+            "Secret of the members ('jangada secret create') for https:// peer URLs, instead of certificates."),
     CERT_FILE(
             "cert-file", "FILE", "none", "Certificate of this server for https:// client URLs (PEM), with its chain."),
     KEY_FILE("key-file", "FILE", "none", "Private key of --cert-file, without a password."),
@@ -148,7 +154,7 @@ public enum Setting {
             "peer-client-cert-auth",
             "true|false",
             "true",
-            "Members always need a certificate of --peer-trusted-ca-file, so this has no further effect."),
+            "Members always need a certificate of --peer-trusted-ca-file, or the secret. If set, one must be given."),
     PEER_CERT_ALLOWED_CN("peer-cert-allowed-cn", "NAMES", "any", "Allowed common names of the members' certificates."),
     PEER_CERT_ALLOWED_HOSTNAME(
             "peer-cert-allowed-hostname",

@@ -13,15 +13,22 @@ final class TlsReader {
 
     private static final List<String> JAVA_VERSIONS = List.of("TLSv1.2", "TLSv1.3");
 
-    /** The settings that have no effect without TLS between members. */
-    private static final List<Setting> PEER_SETTINGS = List.of(
+    /** The settings that have no effect without a TLS address for clients or metrics. */
+    private static final List<Setting> CLIENT_SETTINGS =
+            List.of(Setting.CERT_FILE, Setting.TRUSTED_CA_FILE, Setting.AUTO_TLS, Setting.CIPHER_SUITES);
+
+    /** The settings for the certificates of members. */
+    private static final List<Setting> PEER_FILES = List.of(
             Setting.PEER_CERT_FILE,
             Setting.PEER_KEY_FILE,
             Setting.PEER_CLIENT_CERT_FILE,
             Setting.PEER_CLIENT_KEY_FILE,
             Setting.PEER_TRUSTED_CA_FILE,
-            Setting.PEER_CRL_FILE,
-            Setting.PEER_AUTO_TLS);
+            Setting.PEER_CRL_FILE);
+
+    /** The other settings that have no effect without TLS between members. */
+    private static final List<Setting> PEER_OPTIONS = List.of(
+            Setting.SECRET_FILE, Setting.PEER_AUTO_TLS, Setting.PEER_CLIENT_CERT_AUTH, Setting.PEER_ALLOW_PLAIN_TEXT);
 
     private final ConfigReader reader;
 
@@ -70,6 +77,44 @@ final class TlsReader {
                 allowed(Setting.CLIENT_CERT_ALLOWED_CN, Setting.CLIENT_CERT_ALLOWED_HOSTNAME, Setting.TRUSTED_CA_FILE));
     }
 
+    /** Fails if a setting for the TLS of clients would have no effect. */
+    void requireEffect(ServerConfig config) {
+        TlsSettings tls = config.security().clients();
+        if (config.listeners().all().stream().noneMatch(HttpUrl::secure)) {
+            String why = "it needs a URL that starts with https:// in --listen-client-urls. Change the URL, or remove"
+                    + " this setting";
+            refuseAny(CLIENT_SETTINGS, why);
+            if (!tls.versions().equals(JAVA_VERSIONS)) {
+                boolean least = !tls.versions().contains(JAVA_VERSIONS.get(0));
+                throw reader.invalid(least ? Setting.TLS_MIN_VERSION : Setting.TLS_MAX_VERSION, why);
+            }
+        }
+        if (tls.authorities() == null) {
+            refuseAny(
+                    List.of(Setting.CLIENT_CRL_FILE),
+                    "clients need no certificate, so none can be revoked. Set --trusted-ca-file");
+        } else if (tls.certificates() == null) {
+            throw reader.invalid(
+                    Setting.AUTO_TLS,
+                    "an automatic certificate cannot be combined with --trusted-ca-file. Set --cert-file and"
+                            + " --key-file");
+        }
+        if (!tls.versions().contains(JAVA_VERSIONS.get(0))
+                && tls.cipherSuites().stream().noneMatch(TlsSettings::isOfTls13)) {
+            refuseAny(
+                    List.of(Setting.CIPHER_SUITES),
+                    "these suites are for TLS 1.2, which --tls-min-version excludes. Remove this setting");
+        }
+    }
+
+    private void refuseAny(List<Setting> settings, String why) {
+        for (Setting setting : settings) {
+            if (setting.isSwitch() ? reader.isTrue(setting) : !list(setting).isEmpty()) {
+                throw reader.invalid(setting, why);
+            }
+        }
+    }
+
     /** Go also accepts the names of the suites with ChaCha20 without their hash. */
     private static String standardName(String cipherSuite) {
         return cipherSuite.endsWith("_WITH_CHACHA20_POLY1305") ? cipherSuite + "_SHA256" : cipherSuite;
@@ -108,7 +153,6 @@ final class TlsReader {
     /** Returns how members use TLS; null if they do not. */
     @Nullable
     PeerTlsSettings peers(List<HttpUrl> listen, HttpUrl advertised) {
-        List<Setting> files = List.of(Setting.PEER_CERT_FILE, Setting.PEER_KEY_FILE, Setting.PEER_TRUSTED_CA_FILE);
         listen.forEach(url -> requireTls(Setting.LISTEN_PEER_URLS, url));
         if (listen.stream().noneMatch(HttpUrl::secure)) {
             if (advertised.secure()) {
@@ -116,11 +160,10 @@ final class TlsReader {
                         Setting.LISTEN_PEER_URLS,
                         "other members connect to " + advertised + ", so this URL must start with https:// too");
             }
-            for (Setting setting : PEER_SETTINGS) {
-                if (reader.given(setting) && (!setting.isSwitch() || reader.isTrue(setting))) {
-                    throw reader.invalid(setting, "it needs a URL that starts with https:// in --listen-peer-urls");
-                }
-            }
+            String why = "it needs a URL that starts with https:// in --listen-peer-urls. Change the peer URLs, or"
+                    + " remove this setting";
+            refuseAny(PEER_FILES, why);
+            refuseAny(PEER_OPTIONS, why);
             return null;
         }
         boolean plainText = reader.isTrue(Setting.PEER_ALLOW_PLAIN_TEXT);
@@ -130,8 +173,24 @@ final class TlsReader {
                     "it mixes http:// and https://. Use one of them, or set --peer-allow-plain-text to accept both at"
                             + " all these addresses");
         }
+        if (reader.isTrue(Setting.REQUIRE_TLS) && !listen.stream().allMatch(HttpUrl::isLoopback)) {
+            refuseAny(List.of(Setting.PEER_ALLOW_PLAIN_TEXT), "--require-tls forbids plain text. Remove one of them");
+        }
+        if (reader.given(Setting.SECRET_FILE)) {
+            refuseAny(PEER_FILES, "--secret-file replaces the certificates of the members. Remove one of them");
+            return new PeerTlsSettings(null, plainText, null, file(Setting.SECRET_FILE));
+        }
+        return peerCertificates(plainText);
+    }
+
+    private PeerTlsSettings peerCertificates(boolean plainText) {
+        List<Setting> files = List.of(Setting.PEER_CERT_FILE, Setting.PEER_KEY_FILE, Setting.PEER_TRUSTED_CA_FILE);
         TlsFiles client = peerClient();
         if (client == null && files.stream().noneMatch(reader::given) && reader.isTrue(Setting.PEER_AUTO_TLS)) {
+            refuseAny(
+                    List.of(Setting.PEER_CRL_FILE, Setting.PEER_CLIENT_CERT_AUTH),
+                    "--peer-auto-tls checks no certificates. Set --peer-cert-file, --peer-key-file and"
+                            + " --peer-trusted-ca-file, or remove this setting");
             return new PeerTlsSettings(null, plainText);
         }
         for (Setting file : files) {
@@ -139,7 +198,7 @@ final class TlsReader {
                 throw reader.invalid(
                         Setting.LISTEN_PEER_URLS,
                         "https:// needs " + file.flag() + ", with the certificates of the members. Set it, or"
-                                + " --peer-auto-tls to encrypt without authentication");
+                                + " --secret-file with a file from 'jangada secret create'");
             }
         }
         return new PeerTlsSettings(
@@ -149,7 +208,8 @@ final class TlsReader {
                         file(Setting.PEER_TRUSTED_CA_FILE),
                         file(Setting.PEER_CRL_FILE)),
                 plainText,
-                client);
+                client,
+                null);
     }
 
     private @Nullable TlsFiles peerClient() {

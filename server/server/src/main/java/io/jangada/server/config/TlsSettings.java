@@ -30,4 +30,9 @@ public record TlsSettings(
     /** No TLS. */
     public static final TlsSettings NONE =
             new TlsSettings(null, null, null, null, false, false, List.of(), List.of(), AllowedNames.ANY);
+
+    /** Returns whether this cipher suite belongs to TLS 1.3. */
+    public static boolean isOfTls13(String cipherSuite) {
+        return cipherSuite.matches("TLS_(AES|CHACHA20)_.*");
+    }
 }

@@ -79,7 +79,10 @@ final class ClusterJoin {
             for (HttpUrl url : urls) {
                 try {
                     MemberLookup found = MemberLookup.ask(
-                            url.unresolved(), config.advertisePeerUrl().address(), tls);
+                            url.unresolved(),
+                            config.advertisePeerUrl().address(),
+                            tls,
+                            config.security().peerProtection());
                     return findSelf(found.cluster(), listed(found.membership()));
                 } catch (IOException e) {
                     reached |= e instanceof SocketTimeoutException;

@@ -1,5 +1,8 @@
 package io.jangada.server.net;
 
+import javax.net.ssl.SSLSession;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import io.jangada.api.internal.SafeText;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.StartException;
@@ -33,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS for the connections of clients. Changed certificate files are used for new connections. */
+/**
+ * TLS for the connections of clients. After a change of the files, new connections use the new content, and open ones
+ * are closed if their certificate is revoked or its authority removed.
+ */
 public final class ClientTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
     private static final Duration VALIDITY = Duration.ofDays(365);
@@ -54,6 +60,7 @@ public final class ClientTls implements AutoCloseable {
     private final TlsSetup setup;
     private final Function<X509Certificate, @Nullable String> check;
     private final List<String> supportedSuites;
+    private final Map<ChannelHandlerContext, SSLSession> verified = new ConcurrentHashMap<>();
 
     private ClientTls(TlsSettings settings, TlsSetup setup, Function<X509Certificate, @Nullable String> check) {
         this.check = check;
@@ -84,7 +91,9 @@ public final class ClientTls implements AutoCloseable {
                                     settings.authorities(),
                                     settings.revocations()),
                             null);
-            return new ClientTls(settings, setup, check).withKnownCipherSuites();
+            ClientTls tls = new ClientTls(settings, setup, check).withKnownCipherSuites();
+            setup.onChange(() -> tls.verified.forEach(tls::closeIfRevoked));
+            return tls;
         } catch (IOException | GeneralSecurityException e) {
             throw new StartException("cannot use TLS for clients: " + e.getMessage(), e);
         }
@@ -127,9 +136,11 @@ public final class ClientTls implements AutoCloseable {
         parameters.setApplicationProtocols(PROTOCOLS);
         parameters.setProtocols(settings.versions().toArray(String[]::new));
         if (!settings.cipherSuites().isEmpty()) {
-            // As in etcd, the setting is about TLS 1.2. Of the few suites of TLS 1.3, all are secure.
+            // As in etcd, a list for TLS 1.2 leaves the few suites of TLS 1.3 enabled. All of them are secure.
+            boolean limitsTls13 = settings.cipherSuites().stream().anyMatch(TlsSettings::isOfTls13);
             parameters.setCipherSuites(Stream.concat(
-                            Arrays.stream(parameters.getCipherSuites()).filter(suite -> !suite.contains("_WITH_")),
+                            Arrays.stream(parameters.getCipherSuites())
+                                    .filter(suite -> !limitsTls13 && TlsSettings.isOfTls13(suite)),
                             settings.cipherSuites().stream().filter(supportedSuites::contains))
                     .distinct()
                     .toArray(String[]::new));
@@ -137,8 +148,16 @@ public final class ClientTls implements AutoCloseable {
         engine.setSSLParameters(parameters);
         SslHandler handler = new ChargedHandler(engine, budget);
         pipeline.addLast(handler);
+        ChannelHandlerContext context = pipeline.context(handler);
         handler.handshakeFuture().addListener(done -> {
             Throwable failure = done.cause();
+            if (failure == null && setup.isMutual()) {
+                SSLSession session = engine.getSession();
+                verified.put(context, session);
+                context.channel().closeFuture().addListener(closed -> verified.remove(context));
+                // The files may have changed during the handshake.
+                closeIfRevoked(context, session);
+            }
             // Port scanners and load balancers close connections without a handshake.
             if (failure != null && !(failure instanceof ClosedChannelException)) {
                 LOG.warn(
@@ -147,6 +166,18 @@ public final class ClientTls implements AutoCloseable {
                         SafeText.escape(TlsFailure.of(failure).explain("this server")));
             }
         });
+    }
+
+    private void closeIfRevoked(ChannelHandlerContext context, SSLSession session) {
+        String reason = setup.revocationOf(session);
+        if (reason != null) {
+            LOG.warn(
+                    "closing the connection of a client at {}: {}",
+                    context.channel().remoteAddress(),
+                    SafeText.escape(reason));
+            // This skips the handlers of TLS and HTTP, which would wait for the client and its calls.
+            context.close();
+        }
     }
 
     /** Charges the engine and the incomplete record of a connection. */

@@ -89,6 +89,18 @@ class EtcdSettingsTest {
         assertThat(config.limits().watchProgressInterval()).isEqualTo(Duration.ofSeconds(5));
     }
 
+    @Test
+    void theUrlsOfAnInstallerNeedNoWaiver() {
+        Map<String, String> flags = Map.of(
+                "listen-client-urls", "https://192.0.2.1:1,http://192.0.2.1:2",
+                "listen-peer-urls", "http://0.0.0.0:3",
+                "auto-tls", "true");
+        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).listenClientUrls())
+                .hasSize(2);
+        assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of("ETCD_INSECURE", "false"), unused -> {}))
+                .hasMessageContaining("does not check its callers");
+    }
+
     /** Etcd rejects this too, because neither of the values would be expected. */
     @Test
     void aSettingIsNotBothAFlagAndAVariable() {
@@ -100,6 +112,7 @@ class EtcdSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             peer-auto-tls       | true            | needs a URL that starts with https://
+            auto-tls            | true            | needs a URL that starts with https://
             enable-v2           | true            | does not have the v2 API
             auth-token          | jwt,pub-key=a   | sign-method is missing
             peer-cert-allowed-cn | etcd           | Set --peer-trusted-ca-file
@@ -117,6 +130,8 @@ class EtcdSettingsTest {
     @CsvSource({
         "cert-file, ''",
         "client-cert-auth, false",
+        "cipher-suites, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+        "tls-min-version, TLS1.3",
         "enable-v2, false",
         "auth-token, simple",
         "proxy, off",
@@ -243,6 +258,8 @@ class EtcdSettingsTest {
                 discovery-config: {token: '', client: {endpoints: null, secure: {cert: a}}}
                 client-transport-security: {skip-client-san-verification: false}
                 peer-transport-security: {skip-client-san-verification: true}
+                listen-client-urls: http://127.0.0.1:1, HTTPS://127.0.0.1:2
+                auto-tls: true
                 cipher-suites: [TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305]
                 """);
         ServerConfig config = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), unused -> {});

@@ -90,7 +90,8 @@ class EtcdValuesTest {
     @CsvSource(delimiter = '|', textBlock = """
             warning-unary-request-duration: 300000000  | warning-unary-request-duration: 300ms
             Name: a;SNAPSHOT-COUNT: 0_20               | name: a;snapshot-count: 16
-            Client-Transport-Security: {Auto-TLS: y}   | auto-tls: true
+            Client-Transport-Security: {Auto-TLS: y};listen-client-urls: https://a:1 \
+            | auto-tls: true;listen-client-urls: https://a:1
             auto-compaction-mode: revision;auto-compaction-retention: 0s | {}
             auto-compaction-mode: revision;auto-compaction-retention: 1us \
             | auto-compaction-mode: revision;auto-compaction-retention: 1000

@@ -68,7 +68,7 @@ class YamlFormsTest {
             name: a;name: a                                  | name: a
             name: !!str 5                                    | name: '5'
             require-tls: no;auto-tls: Off                    | {}
-            auto-tls: yes;listen-client-urls: https://a:1    | auto-tls: true;listen-client-urls: https://a:1
+            auto-tls: yes;listen-client-urls: unixs://a      | auto-tls: true;listen-client-urls: unixs://a
             quota-backend-bytes: 8.589934592e+09             | quota-backend-bytes: 8589934592
             snapshot-count: 10_000;max-snapshots: 3.0        | snapshot-count: 10000;max-snapshots: 3
             quota-backend-bytes: -1                          | {}

@@ -109,7 +109,8 @@ class ConfigReaderTest {
     void aServerThatListensOnAllAddressesAdvertisesOneOfThem(String host) throws IOException {
         Map<Setting, String> flags = Map.of(
                 Setting.LISTEN_CLIENT_URLS, "http://" + host + ":3001",
-                Setting.LISTEN_PEER_URLS, "http://" + host + ":3002");
+                Setting.LISTEN_PEER_URLS, "http://" + host + ":3002",
+                Setting.INSECURE, "true");
         ServerConfig config = read(null, flags, Map.of());
         assertThat(config.listenClientUrls()).containsExactly(new HttpUrl(host, 3001));
         HttpUrl told = config.advertiseClientUrls().get(0);

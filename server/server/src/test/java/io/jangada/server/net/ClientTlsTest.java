@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import java.util.concurrent.Callable;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.jangada.core.model.NodeId;
@@ -142,12 +143,8 @@ class ClientTlsTest {
         }
     }
 
-    private void awaitCharge(LongPredicate expected) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!expected.test(member.backend().budget().usedBytes(ClientBudget.Use.LASTING))) {
-            assertThat(System.nanoTime() - deadline).isNegative();
-            Thread.sleep(5);
-        }
+    private void awaitCharge(LongPredicate expected) throws Exception {
+        await(() -> expected.test(member.backend().budget().usedBytes(ClientBudget.Use.LASTING)));
     }
 
     @Test
@@ -160,6 +157,64 @@ class ClientTlsTest {
         try (ClientPort port = ClientPort.open(member.backend(), urls, settings, null, activity -> null)) {
             ServerTrust anonymous = ServerTrust.unverified(null);
             assertThatThrownBy(() -> count(port, anonymous)).isInstanceOf(StatusRuntimeException.class);
+        }
+    }
+
+    @Test
+    void aRemovedAuthorityEndsOnlyItsOwnConnections() throws Exception {
+        KeyedCertificate other = KeyedCertificate.selfSigned(CertificateProfile.authority("other", DAY));
+        try (ClientPort port = open(true)) {
+            Path trusted = write("ca.crt", authority.certificatePem() + other.certificatePem());
+            try (Socket leaver = connect(port, authority, trusted);
+                    Socket stayer = awaitAccepted(port, other, trusted)) {
+                assertThat(answers(leaver)).isTrue();
+                write("ca.crt", authority.certificatePem().replaceAll("(?m)^", "# ") + other.certificatePem());
+                await(() -> !answers(leaver));
+                assertThat(answers(stayer)).isTrue();
+            }
+        }
+    }
+
+    private Socket connect(ClientPort port, KeyedCertificate issuer, Path trusted) throws IOException {
+        TlsFiles own = write("client", issuer.issue(profile(Use.CLIENT)));
+        Socket socket = TlsCredentials.read(new TlsFiles(own.certificates(), own.key(), trusted, null))
+                .context()
+                .getSocketFactory()
+                .createSocket(InetAddress.getLoopbackAddress(), port.number());
+        socket.setSoTimeout(60_000);
+        return socket;
+    }
+
+    private Socket awaitAccepted(ClientPort port, KeyedCertificate issuer, Path trusted) throws Exception {
+        await(() -> {
+            try (Socket socket = connect(port, issuer, trusted)) {
+                return answers(socket);
+            }
+        });
+        Socket socket = connect(port, issuer, trusted);
+        assertThat(answers(socket)).isTrue();
+        return socket;
+    }
+
+    /** Returns whether a request gets its response, which ends with a brace. */
+    private static boolean answers(Socket socket) {
+        try {
+            socket.getOutputStream().write("GET /version HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            int next;
+            do {
+                next = socket.getInputStream().read();
+            } while (next >= 0 && next != '}');
+            return next >= 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        while (!condition.call()) {
+            assertThat(System.nanoTime() - deadline).isNegative();
+            Thread.sleep(50);
         }
     }
 

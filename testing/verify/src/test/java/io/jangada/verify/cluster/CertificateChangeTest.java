@@ -54,7 +54,7 @@ final class CertificateChangeTest {
     /**
      * Renews all certificates and then replaces the authority.
      *
-     * @param connectOften whether the members connect again after each step, and not only after the last one
+     * @param connectOften whether the members connect again after each step, and not only with the new certificates
      */
     private void changeAll(int clientPairs, boolean connectOften) throws Exception {
         createAuthority("old");
@@ -89,7 +89,9 @@ final class CertificateChangeTest {
                 step.run();
                 done++;
                 awaitChange(cluster, clients, done);
-                if (connectOften || step == trustNew) {
+                if (connectOften || step == newCertificates) {
+                    // The last step closes the connections that still use the old authority.
+                    clients.restart();
                     // A reset can lose a message of a put, which has nothing to do with certificates.
                     clients.pause(() -> connectMembersAgain(cluster));
                     awaitOperations(cluster, clients);

@@ -1,5 +1,7 @@
 package io.jangada.verify.cluster;
 
+import io.jangada.verify.process.Waiting;
+import java.util.Collections;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
@@ -37,6 +39,8 @@ final class SecureClients implements AutoCloseable {
     private final AtomicLong lostLeaders = new AtomicLong();
     private final AtomicLong withKeptConnections = new AtomicLong();
     private final AtomicLong withNewConnections = new AtomicLong();
+    private final AtomicLong restarts = new AtomicLong();
+    private final ConcurrentLinkedQueue<Long> starts = new ConcurrentLinkedQueue<>();
     private final ReadWriteLock running = new ReentrantReadWriteLock(true);
     private volatile ServerTrust certificates;
     private volatile boolean stopped;
@@ -64,6 +68,16 @@ final class SecureClients implements AutoCloseable {
     /** Sets the certificates for new connections. */
     void use(ServerTrust changed) {
         certificates = changed;
+    }
+
+    /** Lets each client replace its kept connections, and waits for that. */
+    void restart() {
+        long restart = restarts.incrementAndGet();
+        Waiting.until(
+                "the clients have restarted",
+                LIMIT,
+                () -> Collections.frequency(starts, restart) == threads.size() / 2,
+                problems::toString);
     }
 
     /** Returns the number of successful puts and reads, by the clients that have fewer of them. */
@@ -108,10 +122,17 @@ final class SecureClients implements AutoCloseable {
     }
 
     private void keepConnections(String key) {
+        while (!stopped) {
+            keepConnectionsUntilRestart(key, restarts.get());
+        }
+    }
+
+    private void keepConnectionsUntilRestart(String key, long restart) {
+        starts.add(restart);
         List<EndpointConnection> connections =
                 endpoints.stream().map(endpoint -> connect(endpoint)).toList();
         try {
-            for (int serial = 0; !stopped; serial++) {
+            for (int serial = 0; !stopped && restart == restarts.get(); serial++) {
                 Channel writer = connections.get(serial % endpoints.size()).channel();
                 Channel reader =
                         connections.get((serial + 1) % endpoints.size()).channel();

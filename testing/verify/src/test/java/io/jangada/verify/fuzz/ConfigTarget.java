@@ -85,7 +85,7 @@ final class ConfigTarget implements FuzzTarget {
         if (piece.has(OF_ETCD)) {
             EtcdParser.readFile(file);
         } else {
-            ConfigReader.read(file, new Settings(), Map.of());
+            ConfigReader.read(file, withoutLookups(), Map.of());
         }
     }
 
@@ -98,8 +98,15 @@ final class ConfigTarget implements FuzzTarget {
         if (piece.has(OF_ETCD)) {
             EtcdParser.readVariables(environment);
         } else {
-            ConfigReader.read(null, new Settings(), environment);
+            ConfigReader.read(null, withoutLookups(), environment);
         }
+    }
+
+    /** Without the waiver, the reader would ask the DNS whether a random host is a loopback address. */
+    private static Settings withoutLookups() {
+        Settings flags = new Settings();
+        flags.put(Setting.INSECURE, "true", "test");
+        return flags;
     }
 
     @Override
