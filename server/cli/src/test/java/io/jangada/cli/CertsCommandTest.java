@@ -2,7 +2,6 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.stream.Stream;
 import java.util.concurrent.TimeUnit;
@@ -108,7 +107,11 @@ class CertsCommandTest {
                 Setting.LISTEN_PEER_URLS, "http://192.0.2.1:" + ports.get(1),
                 Setting.INITIAL_CLUSTER, "n1=http://192.0.2.1:" + ports.get(1)));
         flags.put(Setting.DATA_DIR, folder.resolveSibling("data").toString());
-        String advice = String.valueOf(catchThrowable(() -> config(flags, "192.0.2.1")));
+        Stream<String> given = flags.keySet().stream().map(setting -> setting.flag() + "=" + flags.get(setting));
+        assertThat(run(Stream.concat(Stream.of("server"), given).toArray(String[]::new)))
+                .isEqualTo(2);
+        String advice = err.toString();
+        assertThat(advice).contains("set --insecure");
         List<String> get = List.of("get", "key", "--timeout=60000", "--endpoints=https://127.0.0.1:" + ports.get(0));
         List<String> credentials = List.of();
         for (String line : advice.lines().filter(text -> text.startsWith(" ")).toList()) {

@@ -63,8 +63,9 @@ public final class CommandRunner {
      * Prints a failure and returns its exit code. A failure that users cannot cause is a bug and gets a stack trace.
      */
     public static int report(Exception failure, CommandLine command) {
-        if (failure instanceof ConfigException) {
+        if (failure instanceof ConfigException invalid) {
             command.getErr().println("jangada: " + failure.getMessage());
+            invalid.advice().forEach(command.getErr()::println);
             return ExitCode.USAGE;
         }
         if (failure instanceof StartException refused) {

@@ -350,10 +350,12 @@ public final class ConfigReader {
         return settings.get(setting).orElseThrow().place();
     }
 
-    ConfigException invalid(Setting setting, String why) {
+    ConfigException invalid(Setting setting, String why, String... advice) {
         Settings.Given given =
                 settings.get(setting).orElse(new Settings.Given(setting.defaultText(), "default of " + setting.flag()));
-        return new ConfigException(given.place() + ": " + setting.key() + " '" + given.value() + "' cannot be used: "
-                + why + OddCharacter.hint(given.value()));
+        return new ConfigException(
+                given.place() + ": " + setting.key() + " '" + given.value() + "' cannot be used: " + why
+                        + OddCharacter.hint(given.value()),
+                advice);
     }
 }

@@ -42,7 +42,10 @@ final class OpenPorts {
             }
         });
         if (peers || !open.isEmpty()) {
-            throw reader.invalid(open.isEmpty() ? Setting.LISTEN_PEER_URLS : open.get(0), advice(open, peers));
+            throw reader.invalid(
+                    open.isEmpty() ? Setting.LISTEN_PEER_URLS : open.get(0),
+                    "it is no loopback address and does not check its callers, so anyone could change all data",
+                    advice(open, peers).toArray(String[]::new));
         }
     }
 
@@ -50,7 +53,7 @@ final class OpenPorts {
         return !url.isLoopback() && !Port.isLocal(url.unresolved());
     }
 
-    private String advice(List<Setting> clients, boolean peers) {
+    private List<String> advice(List<Setting> clients, boolean peers) {
         List<String> commands = new ArrayList<>();
         List<String> flags = new ArrayList<>();
         boolean certificates = !clients.isEmpty() && !reader.given(Setting.TRUSTED_CA_FILE);
@@ -72,9 +75,8 @@ final class OpenPorts {
                     .forEach(setting -> addSecured(flags, setting));
         }
         List<String> lines = new ArrayList<>();
-        lines.add("it is no loopback address and does not check its callers, so anyone could read and change all data.");
         if (!commands.isEmpty()) {
-            lines.add("Create these files in one place for the whole cluster, and copy them to the members:");
+            lines.add("Create these files once for the cluster (a certificate for each member), and copy them:");
             commands.forEach(command -> lines.add(INDENT + command));
         }
         lines.add("Add or replace these settings:");
@@ -86,8 +88,8 @@ final class OpenPorts {
         if (peers) {
             lines.add("In a running cluster, also set --peer-allow-plain-text until all members have the secret.");
         }
-        lines.add("To run without protection, set --insecure (in a file 'insecure: true', or JANGADA_INSECURE=true)");
-        return String.join(System.lineSeparator(), lines);
+        lines.add("To run without protection, set --insecure (in a file 'insecure: true', or JANGADA_INSECURE=true).");
+        return lines;
     }
 
     private void addSecured(List<String> flags, Setting setting) {

@@ -64,7 +64,7 @@ class TlsSettingsTest {
                 "listen-peer-urls=https://192.0.2.1:1 peer-auto-tls=true"
             })
     void anOpenPortNeedsTheWaiver(String flags) {
-        assertThatThrownBy(() -> read(flags)).hasMessageContainingAll("does not check its callers", "--insecure");
+        assertThatThrownBy(() -> read(flags)).hasMessageContaining("does not check its callers");
         assertThat(read(flags + " insecure=true")).isNotNull();
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.netty.handler.ssl.SslHandler;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.Callable;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
@@ -157,6 +159,20 @@ class ClientTlsTest {
         try (ClientPort port = ClientPort.open(member.backend(), urls, settings, null, activity -> null)) {
             ServerTrust anonymous = ServerTrust.unverified(null);
             assertThatThrownBy(() -> count(port, anonymous)).isInstanceOf(StatusRuntimeException.class);
+        }
+    }
+
+    @Test
+    void aCipherSuiteOfTls13ExcludesTheOthers() throws Exception {
+        String suite = "TLS_CHACHA20_POLY1305_SHA256";
+        TlsSettings settings = new TlsSettings(
+                null, null, null, null, false, true, List.of(suite), List.of("TLSv1.3"), AllowedNames.ANY);
+        try (ClientTls tls = ClientTls.open(settings, List.of(), certificate -> null)) {
+            EmbeddedChannel channel = new EmbeddedChannel();
+            tls.addTo(channel.pipeline(), member.backend().budget());
+            assertThat(channel.pipeline().get(SslHandler.class).engine().getEnabledCipherSuites())
+                    .containsExactly(suite);
+            channel.finishAndReleaseAll();
         }
     }
 
