@@ -1,10 +1,9 @@
 package io.jangada.transport;
 
-import java.util.List;
-import io.jangada.transport.tls.Port;
-import io.jangada.api.Protection;
 import io.jangada.api.ClusterId;
+import io.jangada.api.Protection;
 import io.jangada.core.model.Membership;
+import io.jangada.transport.tls.Port;
 import io.jangada.transport.tls.TlsSetup;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.MalformedFrameException;
@@ -12,6 +11,7 @@ import io.jangada.transport.wire.MembersAnswer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,6 @@ package io.jangada.server;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.transport.tls.Port;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Clock;
@@ -41,6 +40,7 @@ import io.jangada.server.net.ServerError;
 import io.jangada.server.observe.FinalStop;
 import io.jangada.server.observe.StatusLog;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.tls.Port;
 import io.jangada.transport.tls.TlsSetup;
 import java.io.IOException;
 import java.util.ArrayDeque;

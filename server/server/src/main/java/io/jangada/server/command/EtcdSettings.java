@@ -1,6 +1,5 @@
 package io.jangada.server.command;
 
-import java.util.stream.Stream;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.DefaultFolder;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

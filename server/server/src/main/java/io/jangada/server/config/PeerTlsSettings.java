@@ -1,7 +1,7 @@
 package io.jangada.server.config;
 
-import java.nio.file.Path;
 import io.jangada.transport.tls.TlsFiles;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -153,8 +153,8 @@ public enum Setting {
     PEER_CLIENT_CERT_AUTH(
             "peer-client-cert-auth",
             "true|false",
-            "true",
-            "Members always need a certificate of --peer-trusted-ca-file, or the secret. If set, one must be given."),
+            "true with --peer-trusted-ca-file",
+            "If true, the server does not start unless it checks members with certificates or the secret."),
     PEER_CERT_ALLOWED_CN("peer-cert-allowed-cn", "NAMES", "any", "Allowed common names of the members' certificates."),
     PEER_CERT_ALLOWED_HOSTNAME(
             "peer-cert-allowed-hostname",

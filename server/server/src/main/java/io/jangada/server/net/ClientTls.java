@@ -1,8 +1,5 @@
 package io.jangada.server.net;
 
-import javax.net.ssl.SSLSession;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import io.jangada.api.internal.SafeText;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.StartException;
@@ -26,12 +23,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,5 @@
 package io.jangada.verify.cluster;
 
-import io.jangada.verify.process.Waiting;
-import java.util.Collections;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
@@ -12,8 +10,10 @@ import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.server.client.EndpointConnection;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.client.ServerTrust;
+import io.jangada.verify.process.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
