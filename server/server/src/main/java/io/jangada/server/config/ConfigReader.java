@@ -38,7 +38,11 @@ public final class ConfigReader {
      * @throws ConfigException if the configuration is invalid
      */
     public static ServerConfig read(@Nullable Path file, Settings flags, Map<String, String> environment) {
-        return new ConfigReader(merge(file, flags, environment), false).read();
+        ConfigReader reader = new ConfigReader(merge(file, flags, environment), false);
+        ServerConfig config = reader.read();
+        new TlsReader(reader).requireEffect(config);
+        new OpenPorts(reader, config).requireProtected();
+        return config;
     }
 
     /**
@@ -345,10 +349,12 @@ public final class ConfigReader {
         return settings.get(setting).orElseThrow().place();
     }
 
-    ConfigException invalid(Setting setting, String why) {
+    ConfigException invalid(Setting setting, String why, String... advice) {
         Settings.Given given =
                 settings.get(setting).orElse(new Settings.Given(setting.defaultText(), "default of " + setting.flag()));
-        return new ConfigException(given.place() + ": " + setting.key() + " '" + given.value() + "' cannot be used: "
-                + why + OddCharacter.hint(given.value()));
+        return new ConfigException(
+                given.place() + ": " + setting.key() + " '" + given.value() + "' cannot be used: " + why
+                        + OddCharacter.hint(given.value()),
+                advice);
     }
 }

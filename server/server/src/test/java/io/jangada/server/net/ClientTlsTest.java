@@ -27,6 +27,8 @@ import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.CertificateProfile.Use;
 import io.jangada.transport.x509.KeyedCertificate;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -44,6 +46,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.LongPredicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -142,12 +145,8 @@ class ClientTlsTest {
         }
     }
 
-    private void awaitCharge(LongPredicate expected) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!expected.test(member.backend().budget().usedBytes(ClientBudget.Use.LASTING))) {
-            assertThat(System.nanoTime() - deadline).isNegative();
-            Thread.sleep(5);
-        }
+    private void awaitCharge(LongPredicate expected) throws Exception {
+        await(() -> expected.test(member.backend().budget().usedBytes(ClientBudget.Use.LASTING)));
     }
 
     @Test
@@ -160,6 +159,78 @@ class ClientTlsTest {
         try (ClientPort port = ClientPort.open(member.backend(), urls, settings, null, activity -> null)) {
             ServerTrust anonymous = ServerTrust.unverified(null);
             assertThatThrownBy(() -> count(port, anonymous)).isInstanceOf(StatusRuntimeException.class);
+        }
+    }
+
+    @Test
+    void aCipherSuiteOfTls13ExcludesTheOthers() throws Exception {
+        String suite = "TLS_CHACHA20_POLY1305_SHA256";
+        TlsSettings settings = new TlsSettings(
+                null, null, null, null, false, true, List.of(suite), List.of("TLSv1.3"), AllowedNames.ANY);
+        try (ClientTls tls = ClientTls.open(settings, List.of(), certificate -> null)) {
+            EmbeddedChannel channel = new EmbeddedChannel();
+            tls.addTo(channel.pipeline(), member.backend().budget());
+            assertThat(channel.pipeline().get(SslHandler.class).engine().getEnabledCipherSuites())
+                    .containsExactly(suite);
+            channel.finishAndReleaseAll();
+        }
+    }
+
+    @Test
+    void aRemovedAuthorityEndsOnlyItsOwnConnections() throws Exception {
+        KeyedCertificate other = KeyedCertificate.selfSigned(CertificateProfile.authority("other", DAY));
+        try (ClientPort port = open(true)) {
+            Path trusted = write("ca.crt", authority.certificatePem() + other.certificatePem());
+            try (Socket leaver = connect(port, authority, trusted);
+                    Socket stayer = awaitAccepted(port, other, trusted)) {
+                assertThat(answers(leaver)).isTrue();
+                write("ca.crt", authority.certificatePem().replaceAll("(?m)^", "# ") + other.certificatePem());
+                await(() -> !answers(leaver));
+                assertThat(answers(stayer)).isTrue();
+            }
+        }
+    }
+
+    private Socket connect(ClientPort port, KeyedCertificate issuer, Path trusted) throws IOException {
+        TlsFiles own = write("client", issuer.issue(profile(Use.CLIENT)));
+        Socket socket = TlsCredentials.read(new TlsFiles(own.certificates(), own.key(), trusted, null))
+                .context()
+                .getSocketFactory()
+                .createSocket(InetAddress.getLoopbackAddress(), port.number());
+        socket.setSoTimeout(60_000);
+        return socket;
+    }
+
+    private Socket awaitAccepted(ClientPort port, KeyedCertificate issuer, Path trusted) throws Exception {
+        await(() -> {
+            try (Socket socket = connect(port, issuer, trusted)) {
+                return answers(socket);
+            }
+        });
+        Socket socket = connect(port, issuer, trusted);
+        assertThat(answers(socket)).isTrue();
+        return socket;
+    }
+
+    /** Returns whether a request gets its response, which ends with a brace. */
+    private static boolean answers(Socket socket) {
+        try {
+            socket.getOutputStream().write("GET /version HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            int next;
+            do {
+                next = socket.getInputStream().read();
+            } while (next >= 0 && next != '}');
+            return next >= 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        while (!condition.call()) {
+            assertThat(System.nanoTime() - deadline).isNegative();
+            Thread.sleep(50);
         }
     }
 
