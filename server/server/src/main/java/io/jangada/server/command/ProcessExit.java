@@ -2,6 +2,7 @@ package io.jangada.server.command;
 
 import io.jangada.server.JangadaServer;
 import io.jangada.server.config.StartException;
+import io.jangada.server.observe.OutputQueue;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -71,6 +72,7 @@ public final class ProcessExit {
                             if (code.complete(ExitCode.OK)) {
                                 stop.run();
                                 System.out.flush();
+                                OutputQueue.flushAll();
                                 Runtime.getRuntime().halt(ExitCode.OK);
                             }
                         },

@@ -1,6 +1,7 @@
 package io.jangada.server.command;
 
 import io.jangada.server.net.NameCache;
+import io.jangada.server.observe.OutputQueue;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import picocli.CommandLine;
@@ -18,6 +19,7 @@ public final class ServerMain {
 
     /** Configures the JVM for a server. Call this before any library is used. */
     public static void prepare() {
+        OutputQueue.replaceStandardStreams(CommandRunner.terminalCharset());
         // Logback reads the property when the first logger is created. Client commands do not set it and log errors
         // only.
         System.setProperty("jangada.log.level", "INFO");

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rotates the file of Logback's rolling appender. None of Logback's policies limits both the number and the age of
- * backups. A separate thread compresses and deletes them, so that a thread that logs waits only for a rename.
+ * backups. A separate thread compresses and deletes them, so that the queued lines wait only for a rename.
  */
 final class LogRollover extends TriggeringPolicyBase<ILoggingEvent> implements RollingPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(LogRollover.class);

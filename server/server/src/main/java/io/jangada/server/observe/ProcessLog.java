@@ -5,6 +5,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.Layout;
@@ -21,7 +23,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Applies the log settings to a server process. Its file {@code logback.xml} has their defaults. */
+/**
+ * Applies the log settings to a server process. Its file {@code logback.xml} has their defaults. Each output has an
+ * {@link OutputQueue}, so a thread that logs never waits for it.
+ */
 public final class ProcessLog {
     /** Equal to the pattern in {@code logback.xml}. */
     private static final String TEXT = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %safeMessage";
@@ -45,7 +50,7 @@ public final class ProcessLog {
                 .toList();
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
-        appenders.forEach(root::addAppender);
+        appenders.forEach(each -> root.addAppender(each instanceof FileAppender ? new QueuedFile(each) : each));
         Level level = Level.convertAnSLF4JLevel(settings.level());
         root.setLevel(level);
         // Some libraries have their own level, to be quieter than the rest.
@@ -81,6 +86,32 @@ public final class ProcessLog {
         appender.setEncoder(encoder);
         appender.start();
         return appender;
+    }
+
+    /** Passes events to the appender of a file on the thread of a queue, because a rotation also waits for the disk. */
+    private static final class QueuedFile extends AppenderBase<ILoggingEvent> {
+        private final Appender<ILoggingEvent> file;
+        private final OutputQueue queue;
+
+        QueuedFile(Appender<ILoggingEvent> file) {
+            this.file = file;
+            this.queue = OutputQueue.ofProcess(file.getName());
+            setContext(file.getContext());
+            start();
+        }
+
+        @Override
+        protected void append(ILoggingEvent event) {
+            event.prepareForDeferredProcessing();
+            queue.add(String.valueOf(event.getFormattedMessage()).length(), 1, () -> file.doAppend(event));
+        }
+
+        @Override
+        public void stop() {
+            super.stop();
+            queue.add(0, 0, file::stop);
+            queue.close();
+        }
     }
 
     private static Layout<ILoggingEvent> text() {

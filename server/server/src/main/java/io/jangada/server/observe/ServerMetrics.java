@@ -36,6 +36,10 @@ record ServerMetrics(Backend backend, MetricsText text) {
                 status.health() == NodeStatus.Health.FAILED);
         String version = ProductVersion.CURRENT.number();
         text.gauge("jangada_build_info", label("version", version), "The version of Jangada", 1);
+        text.counter(
+                "jangada_output_dropped_lines_total",
+                "Log lines that were dropped because an output was blocked or slow",
+                OutputQueue.droppedLines());
         writeLog(status);
         writeStore();
         writeDisk(status.disk());

@@ -76,7 +76,10 @@ class LogRotationTest {
                 IntStream.range(0, 300).mapToObj(Integer::toString).toList();
         try {
             ProcessLog.configure(context, settings("{\"MaxSize\": 1, \"compress\": true}"));
-            numbers.forEach(number -> context.getLogger("Sample").info("{} {}", "x".repeat(9_000), number));
+            for (String number : numbers) {
+                context.getLogger("Sample").info("{} {}", "x".repeat(9_000), number);
+                OutputQueue.flushAll();
+            }
             while (names().stream().anyMatch(name -> name.startsWith("a-") && !name.endsWith(".gz"))) {
                 Thread.sleep(10);
             }

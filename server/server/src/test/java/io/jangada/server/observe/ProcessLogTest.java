@@ -12,12 +12,16 @@ import com.google.gson.JsonParser;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.LogSettings;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.event.Level;
 
@@ -46,6 +50,7 @@ class ProcessLogTest {
         context.getLogger("Sample").warn("hidden");
         context.getLogger("io.netty.Sample").warn("hidden");
         context.getLogger("Sample").error("user {}", "a\nb");
+        OutputQueue.flushAll();
         List<String> lines = Files.readAllLines(file);
         assertThat(lines).hasSize(2).startsWith("earlier");
         String[] words = lines.get(1).split(" ", 2);
@@ -58,6 +63,7 @@ class ProcessLogTest {
         ProcessLog.configure(context, new LogSettings(Level.DEBUG, true, List.of(file.toString())));
         context.getLogger("io.netty.Sample").debug("hidden");
         context.getLogger("Sample").debug("user \"{}\"", "a\033", new IOException("b\nc"));
+        OutputQueue.flushAll();
         List<String> lines = Files.readAllLines(file);
         assertThat(lines).hasSize(1);
         JsonObject line = JsonParser.parseString(lines.get(0)).getAsJsonObject();
@@ -65,6 +71,30 @@ class ProcessLogTest {
         assertThat(OffsetDateTime.parse(line.get("ts").getAsString()).getYear()).isPositive();
         assertThat(line.get("msg").getAsString()).isEqualTo("user \"a\\u001b\"");
         assertThat(line.get("stacktrace").getAsString()).contains("IOException: b\\nc", "ProcessLogTest");
+    }
+
+    /** A named pipe without an active reader blocks as a stalled disk does. */
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aBlockedFileBlocksNeitherTheCallerNorAnotherFile() throws IOException, InterruptedException {
+        Path pipe = file.resolveSibling("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        context.resetTurboFilterList();
+        try (RandomAccessFile reader = new RandomAccessFile(pipe.toFile(), "rw")) {
+            ProcessLog.configure(
+                    context, new LogSettings(Level.INFO, false, List.of(pipe.toString(), file.toString())));
+            for (int i = 0; i < 20; i++) {
+                context.getLogger("Sample").info("{} {}", "x".repeat(9_000), i);
+            }
+            while (!Files.readString(file).endsWith(" 19\n")) {
+                Thread.sleep(10);
+            }
+            for (int i = 0; i < 20; i++) {
+                assertThat(reader.readLine()).endsWith(" " + i);
+            }
+        }
     }
 
     @Test
