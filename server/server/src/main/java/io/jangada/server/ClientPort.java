@@ -87,10 +87,11 @@ public final class ClientPort implements AutoCloseable {
                 ServerActivity.begin(backend, services.limits().counts(), expiries(tls, peerTls));
         WebConsole console = consoles.apply(activity);
         ClientRoutes routes = new ClientRoutes(backend, services, activity, console, urls.jsonApi());
-        ConnectionGate gate = new ConnectionGate(gateFor(backend.rebuild().state()));
+        // An isolated member stays closed too: a client would send it calls that its other members can serve.
+        ConnectionGate gate = new ConnectionGate(backend.rebuild().state() == Rebuild.State.CURRENT);
         Calls calls = new Calls(services, streams, activity, console);
         ClientPort port = listen(urls, tls, routes, backend.budget(), gate, calls);
-        backend.rebuild().follow(port.timer(), state -> gate.set(gateFor(state)));
+        backend.rebuild().whenCurrent(gate::open);
         usage.begin(port.timer());
         if (console != null) {
             console.record(port.timer());
@@ -98,17 +99,9 @@ public final class ClientPort implements AutoCloseable {
         return port;
     }
 
-    private static ConnectionGate.State gateFor(Rebuild.State store) {
-        return switch (store) {
-            case REBUILDING -> ConnectionGate.State.CLOSED;
-            case ISOLATED -> ConnectionGate.State.OPEN;
-            case CURRENT -> ConnectionGate.State.ALWAYS_OPEN;
-        };
-    }
-
     /** Listens as {@link #open} does, but with a closed gate. Calls that pass it are rejected with this error. */
     static ClientPort openUnavailable(ServerError reason, ClientListeners urls, TlsSettings tlsSettings) {
-        ConnectionGate gate = new ConnectionGate(ConnectionGate.State.CLOSED);
+        ConnectionGate gate = new ConnectionGate(false);
         return listen(
                 urls,
                 tlsFor(urls, tlsSettings),

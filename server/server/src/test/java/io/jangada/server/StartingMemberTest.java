@@ -65,7 +65,7 @@ class StartingMemberTest {
     }
 
     @Test
-    void withDataItServesSerializableReadsAndLetsWatchesResume() {
+    void withDataItServesOnlyClientsThatWantThisMember() {
         servers.start(0, 1);
         assertThat(servers.endpoint(0).kv().put(put()).hasHeader()).isTrue();
         servers.stop(0, 1);
@@ -73,13 +73,18 @@ class StartingMemberTest {
 
         RangeRequest read =
                 RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
-        assertThat(kv().range(read).getCount()).isOne();
+        assertThat(servers.endpoint(0).kv().range(read).getCount()).isOne();
+        assertThatThrownBy(
+                        () -> kv().withDeadlineAfter(500, TimeUnit.MILLISECONDS).range(read))
+                .hasMessageStartingWith("DEADLINE_EXCEEDED");
+        assertThat(client.getState(false)).isEqualTo(ConnectivityState.CONNECTING);
 
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
         long startNanos = System.nanoTime();
         assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(
-                        ClientInterceptors.intercept(client, MetadataUtils.newAttachHeadersInterceptor(headers)),
+                        ClientInterceptors.intercept(
+                                servers.endpoint(0).channel(), MetadataUtils.newAttachHeadersInterceptor(headers)),
                         WatchGrpc.getWatchMethod(),
                         CallOptions.DEFAULT,
                         WatchRequest.getDefaultInstance()))
@@ -87,6 +92,9 @@ class StartingMemberTest {
         assertThat(System.nanoTime() - startNanos)
                 .as("the pause for clients that have none")
                 .isGreaterThan(200_000_000);
+
+        servers.start(1);
+        assertThat(kv().range(read).getCount()).isOne();
     }
 
     private KVGrpc.KVBlockingStub kv() {

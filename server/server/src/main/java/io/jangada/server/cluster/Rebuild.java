@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -26,7 +25,7 @@ public final class Rebuild {
     public enum State {
         /** Lacks data, has a leader with newer data, or has lost it during the catch-up. Answers no client. */
         REBUILDING,
-        /** Has the data of its last run, but no leader. Answers serializable reads. */
+        /** Has the data of its last run, but no leader. Answers serializable reads of direct clients. */
         ISOLATED,
         /** Has been up to date since the start. This state is final. */
         CURRENT
@@ -106,11 +105,9 @@ public final class Rebuild {
         return hasData && isolated ? State.ISOLATED : State.REBUILDING;
     }
 
-    /** Passes the state to the listener repeatedly, and {@link State#CURRENT} at once. Calls can overlap. */
-    public void follow(ScheduledExecutorService timer, Consumer<State> listener) {
-        Future<?> checks = timer.scheduleWithFixedDelay(
-                () -> listener.accept(state()), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        current.thenAccept(listener.andThen(state -> checks.cancel(false)));
+    /** Runs the action as soon as the store is {@link State#CURRENT}. */
+    public void whenCurrent(Runnable action) {
+        current.thenRun(action);
     }
 
     public boolean mayAnswer() {

@@ -24,15 +24,6 @@ public final class ConnectionGate {
     /** A client that waits has sent about a hundred bytes. */
     private static final int MAX_HELD_BYTES = 1 << 10;
 
-    /** The states of a gate. */
-    public enum State {
-        CLOSED,
-        /** Open, but it can close again. */
-        OPEN,
-        /** This state is final. */
-        ALWAYS_OPEN
-    }
-
     /** The kinds of clients, by the first bytes of HTTP/2. */
     enum Client {
         /** Its first frame is incomplete. */
@@ -43,30 +34,31 @@ public final class ConnectionGate {
         DIRECT
     }
 
-    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
-    private volatile State state;
+    private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
+    private volatile boolean open;
 
-    public ConnectionGate(State state) {
-        this.state = state;
+    public ConnectionGate(boolean open) {
+        this.open = open;
     }
 
-    State state() {
-        return state;
+    boolean isOpen() {
+        return open;
     }
 
-    /** Completes the connections that wait, or asks the clients that have passed to use other members. */
-    public synchronized void set(State next) {
-        if (state != next && state != State.ALWAYS_OPEN) {
-            state = next;
-            listeners.forEach(Runnable::run);
-        }
+    /** Completes the connections that wait. The gate never closes again. */
+    public void open() {
+        open = true;
+        waiting.forEach(Runnable::run);
     }
 
-    /** Runs the action on the event loop of a connection after each change. */
-    void onChange(Channel channel, Runnable action) {
+    /** Runs the action on the event loop of a connection when the gate is open. It can run twice. */
+    void whenOpen(Channel channel, Runnable action) {
         Runnable listener = () -> channel.eventLoop().execute(action);
-        listeners.add(listener);
-        channel.closeFuture().addListener(closed -> listeners.remove(listener));
+        waiting.add(listener);
+        channel.closeFuture().addListener(closed -> waiting.remove(listener));
+        if (open) {
+            action.run();
+        }
     }
 
     /** Classifies a client by all bytes that it has sent (RFC 9113, §3.4, §4.1 and §6.5.1). Consumes none of them. */

@@ -1,7 +1,6 @@
 package io.jangada.server.net;
 
 import io.jangada.server.net.ConnectionGate.Client;
-import io.jangada.server.net.ConnectionGate.State;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -42,23 +41,14 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         if (count < HTTP2.length) {
             return;
         }
-        Client client = gate.state() == State.ALWAYS_OPEN ? Client.DIRECT : ConnectionGate.clientOf(bytes);
+        Client client = gate.isOpen() ? Client.DIRECT : ConnectionGate.clientOf(bytes);
         if (client == Client.DIRECT) {
             beginHttp2(context);
         } else if (client == Client.WAITING && !followsGate) {
             followsGate = true;
             connection.input().expectHttp2();
             connection.input().endTimeLimit();
-            gate.onChange(context.channel(), () -> followGate(context));
-            followGate(context);
-        }
-    }
-
-    private void followGate(ChannelHandlerContext context) {
-        if (gate.state() != State.CLOSED) {
-            beginHttp2(context);
-        } else if (session != null) {
-            session.drain();
+            gate.whenOpen(context.channel(), () -> beginHttp2(context));
         }
     }
 

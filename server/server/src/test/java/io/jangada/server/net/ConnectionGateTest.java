@@ -9,7 +9,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.config.ClientListeners;
-import io.jangada.server.net.ConnectionGate.State;
 import io.jangada.server.rpc.UnavailableRoutes;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -34,7 +33,7 @@ class ConnectionGateTest {
     private static final String EMPTY_SETTINGS = "000000040000000000";
     private static final String GET_ROOT = "000003010500000001828684";
 
-    private final ConnectionGate gate = new ConnectionGate(State.CLOSED);
+    private final ConnectionGate gate = new ConnectionGate(false);
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final HttpServer server = HttpServer.start(
             eventLoops,
@@ -58,16 +57,9 @@ class ConnectionGateTest {
     }
 
     @Test
-    void aClientIsConnectedOnlyWhileTheGateIsOpen() throws InterruptedException {
+    void aClientIsConnectedOnlyWhenTheGateOpens() throws InterruptedException {
         assertThat(becomesReady(300)).isFalse();
-        gate.set(State.OPEN);
-        assertThat(becomesReady(60_000)).isTrue();
-
-        gate.set(State.CLOSED);
-        assertThat(leaves(ConnectivityState.READY, 60_000)).isTrue();
-        assertThat(becomesReady(300)).isFalse();
-        gate.set(State.ALWAYS_OPEN);
-        gate.set(State.CLOSED);
+        gate.open();
         assertThat(becomesReady(60_000)).isTrue();
     }
 

@@ -6,9 +6,10 @@ import com.google.protobuf.ByteString;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
+import io.jangada.server.client.EndpointConnection;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.LocalCommand;
-import io.jangada.verify.process.MemberChannels;
 import io.jangada.verify.process.RealCluster;
 import io.jangada.verify.process.ServerNode;
 import io.jangada.verify.process.TreeRemoval;
@@ -50,15 +51,17 @@ final class WatchAcrossRecoveryTest {
                     "recover", data, "--member=n1,n2", "--bump-revision=1000", "--mark-compacted", "--yes");
             assertThat(done.output()).contains("continues at revision 1002.", "Done");
 
-            // This client has seen revisions up to 9. It reaches the second member before that has the snapshot.
+            // This client has seen revisions up to 9. It passes the gate of the second member before that has the
+            // snapshot, as a proxy can.
+            ServerEndpoint direct = ServerEndpoint.parse(cluster.endpoints().get(1), LIMIT);
             nodes.get(1).start();
             Waiting.until(
                     "the second member answers",
                     LIMIT,
-                    () -> second.run("", LIMIT, "get", "k", "--consistency=s").exitCode() == 0,
+                    () -> LocalCommand.run("get", "k", "--serializable", "--endpoints=" + direct).exitCode() == 0,
                     cluster::logs);
-            try (MemberChannels channels = new MemberChannels(cluster.endpoints())) {
-                var watch = WatchGrpc.newBlockingV2Stub(channels.channel(1))
+            try (EndpointConnection connection = direct.connect()) {
+                var watch = WatchGrpc.newBlockingV2Stub(connection.channel())
                         .withDeadlineAfter(LIMIT)
                         .watch();
                 watch.write(WatchRequest.newBuilder()
