@@ -27,6 +27,8 @@ public final class Watch implements AutoCloseable {
     private static final int MAX_EVENTS = 2_048;
     /** The values of a watch that lags by more events of the store may have to come from the disk. */
     private static final int RECENT_EVENTS = 2_048;
+    /** A watch is slow if more events wait for it. The buffer of a watch in etcd has as many responses. */
+    private static final int SLOW_EVENTS = 128;
 
     private final Watches watches;
     private final Subscribers subscribers;
@@ -35,6 +37,8 @@ public final class Watch implements AutoCloseable {
     private final long oldestAtStart;
 
     private final long startRevision;
+    /** The revision of the store when this watch was opened. */
+    private final long openedAt;
 
     /** The point before the next event to deliver. */
     private Moment next;
@@ -46,13 +50,14 @@ public final class Watch implements AutoCloseable {
     /** The next events of this watch in one view. If they are removed, {@code compactRevision} is not 0. */
     private record Pending(List<Row> rows, long compactRevision) {}
 
-    Watch(Watches watches, Subscribers subscribers, Runnable listener, long next, long oldestAtStart) {
+    Watch(Watches watches, Subscribers subscribers, Runnable listener, long next, long oldestAtStart, long openedAt) {
         this.watches = watches;
         this.subscribers = subscribers;
         this.listener = listener;
         this.startRevision = next;
         this.next = new Moment(next, 0);
         this.oldestAtStart = oldestAtStart;
+        this.openedAt = openedAt;
     }
 
     Subscribers subscribers() {
@@ -280,6 +285,12 @@ public final class Watch implements AutoCloseable {
             long old = lastOldRevision(view);
             return nextRevision() <= old && (lagsFar(view) || skipToNextEvent(view) <= old);
         }
+    }
+
+    /** Returns whether this watch still delivers the changes before it was opened, or has fallen behind since. */
+    synchronized boolean isSlow(View view) {
+        int tolerated = next.revision() <= openedAt ? 0 : SLOW_EVENTS;
+        return !waiting && EventSearch.hasMoreThan(view.index(), subscribers.range(), next, tolerated);
     }
 
     /** Returns the last revision with events that are not recent; 0 if there is none. */

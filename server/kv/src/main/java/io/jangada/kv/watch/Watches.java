@@ -103,7 +103,7 @@ public final class Watches {
                     return added;
                 });
                 long next = startRevision <= 0 ? current + 1 : startRevision;
-                watch = new Watch(this, all, listener, next, view.meta().compactRevision());
+                watch = new Watch(this, all, listener, next, view.meta().compactRevision(), current);
                 all.watches().add(watch);
             }
         }
@@ -149,6 +149,15 @@ public final class Watches {
         return subscribers.values().stream()
                 .mapToLong(all -> all.watches().size())
                 .sum();
+    }
+
+    /** Returns the number of watches that have not caught up with the store. */
+    public long slowCount() {
+        try (View view = stateIfOpen()) {
+            return view == null
+                    ? 0
+                    : all().stream().filter(watch -> watch.isSlow(view)).count();
+        }
     }
 
     /** Returns the number of events that all watches have delivered. */

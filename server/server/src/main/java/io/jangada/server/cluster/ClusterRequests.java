@@ -43,6 +43,7 @@ public final class ClusterRequests<R> {
     private final LongAdder pendingProposals = new LongAdder();
     private final LongAdder failedProposals = new LongAdder();
     private final LongAdder failedReads = new LongAdder();
+    private final LongAdder slowReads = new LongAdder();
     private final BiConsumer<Object, Throwable> proposalEnded = this::proposalEnded;
     private final BiConsumer<Object, Throwable> readEnded = this::readEnded;
     private final Clock clock;
@@ -164,6 +165,11 @@ public final class ClusterRequests<R> {
         return failedReads.sum();
     }
 
+    /** Returns the number of read barriers that have reached their deadline. */
+    public long slowReads() {
+        return slowReads.sum();
+    }
+
     private <T> CompletableFuture<T> admit(
             Supplier<CompletableFuture<T>> action,
             boolean proposal,
@@ -191,6 +197,10 @@ public final class ClusterRequests<R> {
         pending.decrementAndGet();
         if (isOutage(failure)) {
             failedReads.increment();
+        }
+        if (failure instanceof ServerException known
+                && (known.error() == ServerError.TIMED_OUT || known.error() == ServerError.NO_LEADER)) {
+            slowReads.increment();
         }
     }
 

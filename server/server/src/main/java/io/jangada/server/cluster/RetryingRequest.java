@@ -92,7 +92,8 @@ final class RetryingRequest<T> {
 
     private void failed(long seen, @Nullable Throwable failure) {
         if (failure instanceof NotLeaderException || failure instanceof ReadTimeoutException) {
-            inFlight = false;
+            // A read that has timed out with a leader waits for this member or a quorum, not for an election.
+            inFlight = failure instanceof ReadTimeoutException && watch.leaderKnown();
             if (watch.leaderKnown()) {
                 timer.schedule(retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             } else if (!result.isDone()) {

@@ -18,8 +18,9 @@ import java.util.Map;
 /** Writes the metrics of the member, its store and its peers with the names, labels and meanings of etcd. */
 record EtcdMetrics(Backend backend, MetricsText text) {
 
-    void write(NodeMeasurements node, LeaderCounts leaders, CallCounts calls) {
+    void write(NodeMeasurements node, LeaderCounts leaders, CallCounts calls, long healthFailures) {
         writeMember(leaders);
+        text.counter("etcd_server_health_failures", "Requests for /health that have failed", healthFailures);
         writeProposals();
         writeDelays(node, calls.of(KVGrpc.getRangeMethod()).durations());
         writeDisk(node);
@@ -68,6 +69,8 @@ record EtcdMetrics(Backend backend, MetricsText text) {
                 "etcd_server_read_indexes_failed_total",
                 "Linearizable reads that have failed for lack of a leader or a majority",
                 requests.failedReads());
+        text.counter(
+                "etcd_server_slow_read_indexes_total", "Linearizable reads that have timed out", requests.slowReads());
     }
 
     private void writeDelays(NodeMeasurements node, DurationCounts ranges) {
@@ -127,6 +130,10 @@ record EtcdMetrics(Backend backend, MetricsText text) {
                 "etcd_debugging_mvcc_watcher_total",
                 "The number of watches",
                 store.watches().count());
+        text.gauge(
+                "etcd_debugging_mvcc_slow_watcher_total",
+                "Watches that still deliver the history before their start, or lag by more than 128 events",
+                store.watches().slowCount());
         text.counter(
                 "etcd_debugging_mvcc_events_total",
                 "Events delivered to watches",

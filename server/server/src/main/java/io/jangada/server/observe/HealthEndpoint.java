@@ -22,10 +22,12 @@ import java.util.concurrent.CompletableFuture;
 final class HealthEndpoint {
     private final Backend backend;
     private final ReadChecks reads;
+    private final ServerActivity activity;
 
-    HealthEndpoint(Backend backend) {
+    HealthEndpoint(Backend backend, ServerActivity activity) {
         this.backend = backend;
-        this.reads = new ReadChecks(backend);
+        this.reads = activity.readChecks();
+        this.activity = activity;
     }
 
     CompletableFuture<Response> check(Exchange exchange) {
@@ -56,7 +58,7 @@ final class HealthEndpoint {
         return after(reads.linearizable(exchange.eventLoop()));
     }
 
-    private static CompletableFuture<Response> after(CompletableFuture<?> read) {
+    private CompletableFuture<Response> after(CompletableFuture<?> read) {
         return read.handle((unused, failure) ->
                 failure == null ? healthy() : unhealthy("RANGE ERROR:" + ReadChecks.reason(failure)));
     }
@@ -65,7 +67,8 @@ final class HealthEndpoint {
         return response(200, "true", "");
     }
 
-    private static Response unhealthy(String reason) {
+    private Response unhealthy(String reason) {
+        activity.healthFailed();
         return response(503, "false", reason);
     }
 

@@ -26,9 +26,11 @@ import java.util.function.Function;
  */
 final class HealthProbes {
     private final Backend backend;
+    private final ReadChecks reads;
 
-    HealthProbes(Backend backend) {
+    HealthProbes(Backend backend, ReadChecks reads) {
         this.backend = backend;
+        this.reads = reads;
     }
 
     /** One check. Its future fails if the check fails. */
@@ -47,7 +49,6 @@ final class HealthProbes {
 
     /** Adds the endpoints at their paths. */
     void addTo(Map<String, Function<Exchange, CompletableFuture<Response>>> endpoints) {
-        ReadChecks reads = new ReadChecks(backend);
         Check serializable = new Check("serializable_read", timer -> reads.serializable());
         add(endpoints, "/livez", List.of(serializable));
         add(

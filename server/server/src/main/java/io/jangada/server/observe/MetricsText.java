@@ -43,7 +43,7 @@ final class MetricsText {
     }
 
     void counter(String name, String labels, String help, Number value) {
-        begin(name, "counter", help);
+        begin(name, name.endsWith("_total") ? "counter" : "untyped", help);
         sample(name, labels, value.doubleValue());
     }
 

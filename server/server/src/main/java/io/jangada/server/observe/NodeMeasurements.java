@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** The measurements of the node that etcd's metrics and the console need. Thread-safe. */
 final class NodeMeasurements implements MetricsListener {
@@ -26,6 +27,8 @@ final class NodeMeasurements implements MetricsListener {
     private final long maxHeartbeatGapNanos;
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
 
+    private volatile @Nullable Download download;
+
     /** After the construction, only the event loop uses these fields. */
     private boolean leads;
 
@@ -39,6 +42,9 @@ final class NodeMeasurements implements MetricsListener {
             long receivedBytes,
             long droppedMessages,
             DurationHistogram roundTrips) {}
+
+    /** The progress of a snapshot from the leader. */
+    record Download(long receivedBytes, long totalBytes) {}
 
     NodeMeasurements(Backend backend) {
         this.clusterView = backend.clusterView();
@@ -55,10 +61,22 @@ final class NodeMeasurements implements MetricsListener {
 
     @Override
     public void entriesApplied(long entries, long nanos) {
+        download = null;
         applies.record(nanos);
         if (nanos > SLOW_APPLY_NANOS) {
             slowApplies.increment();
         }
+    }
+
+    @Override
+    public void snapshotReceiving(long receivedBytes, long totalBytes) {
+        download = new Download(receivedBytes, totalBytes);
+    }
+
+    /** Returns the progress of the latest snapshot; null if this member has applied entries since then. */
+    @Nullable
+    Download download() {
+        return download;
     }
 
     @Override

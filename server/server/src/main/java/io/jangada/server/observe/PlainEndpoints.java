@@ -42,8 +42,8 @@ public final class PlainEndpoints {
         String version = json(backend.limits().version());
         endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version)));
         endpoints.put(METRICS, exchange -> metrics(activity));
-        endpoints.put("/health", new HealthEndpoint(backend)::check);
-        new HealthProbes(backend).addTo(endpoints);
+        endpoints.put("/health", new HealthEndpoint(backend, activity)::check);
+        new HealthProbes(backend, activity.readChecks()).addTo(endpoints);
     }
 
     private static CompletableFuture<Response> metrics(ServerActivity activity) {

@@ -7,6 +7,7 @@ import io.jangada.kv.mvcc.View.IndexReleasedException;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -16,10 +17,15 @@ final class ReadChecks {
     /** A single key, because the time to read a range grows with the store. The key does not have to exist. */
     private static final RangeRequest ONE_KEY = RangeRequest.of(Bytes.of("health"), Bytes.EMPTY);
 
-    private final Backend backend;
+    /** The time for the read of a member that catches up after its start. Probes often wait only for a second. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(500);
 
-    ReadChecks(Backend backend) {
+    private final Backend backend;
+    private final NodeMeasurements node;
+
+    ReadChecks(Backend backend, NodeMeasurements node) {
         this.backend = backend;
+        this.node = node;
     }
 
     /** Reads the store of this member. Needs no other member. */
@@ -47,8 +53,30 @@ final class ReadChecks {
         if (!backend.watch().leaderKnown()) {
             return CompletableFuture.failedFuture(new ServerException(ServerError.NO_LEADER));
         }
-        long deadline = backend.requests().deadlineAfter(backend.limits().requestTimeout());
-        return backend.requests().readBarrier(deadline, timer);
+        Duration timeout = backend.rebuild().mayAnswer() ? backend.limits().requestTimeout() : CATCH_UP_TIMEOUT;
+        return backend.requests()
+                .readBarrier(backend.requests().deadlineAfter(timeout), timer)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withProgress(failure)));
+    }
+
+    /** Adds the progress of a follower to a timeout, because a follower that lags fails its reads in this way. */
+    private Throwable withProgress(Throwable failure) {
+        NodeStatus status = backend.node().status();
+        if (!reason(failure).equals(ServerError.TIMED_OUT.text())
+                || status.raft().leads()
+                || status.raft().leader().isNone()) {
+            return failure;
+        }
+        long committed = status.raft().commitIndex();
+        NodeMeasurements.Download snapshot = node.download();
+        return new IllegalStateException(
+                (backend.rebuild().mayAnswer() ? ServerError.TIMED_OUT : ServerError.REBUILDING).text()
+                        + ". This member follows a leader, and has applied entry " + status.appliedIndex()
+                        + (committed > status.appliedIndex() ? " of at least " + committed : "")
+                        + (snapshot == null
+                                ? ""
+                                : ". It has received " + snapshot.receivedBytes() + " of the " + snapshot.totalBytes()
+                                        + " bytes of a snapshot"));
     }
 
     /** Returns why a check failed. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ public final class ServerActivity implements AutoCloseable {
     private final CallCounts calls;
     private final NodeMeasurements node;
     private final LeaderCounts leaders;
+    private final LongAdder healthFailures = new LongAdder();
     private final Map<String, Supplier<Instant>> expiries;
 
     /** Created for the first request, because that loads hundreds of classes, and many servers never get one. */
@@ -94,6 +96,14 @@ public final class ServerActivity implements AutoCloseable {
         return calls.slowRequests();
     }
 
+    ReadChecks readChecks() {
+        return new ReadChecks(backend, node);
+    }
+
+    void healthFailed() {
+        healthFailures.increment();
+    }
+
     /**
      * Returns all metrics in Prometheus' text format, version 0.0.4. They are collected on a thread of their own, so
      * that neither they nor a hanging disk delay calls. Requests that arrive meanwhile share the result.
@@ -111,7 +121,7 @@ public final class ServerActivity implements AutoCloseable {
 
     private String collect() {
         MetricsText text = new MetricsText();
-        new EtcdMetrics(backend, text).write(node, leaders, calls);
+        new EtcdMetrics(backend, text).write(node, leaders, calls, healthFailures.sum());
         new CallMetrics(calls, text).write();
         new ServerMetrics(backend, text).write(expiries);
         ProcessMetrics.write(text);

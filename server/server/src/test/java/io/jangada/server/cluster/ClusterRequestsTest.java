@@ -130,6 +130,14 @@ class ClusterRequestsTest {
     }
 
     @Test
+    void aReadOfAMemberThatLagsDoesNotBlameTheLeader() {
+        for (int attempt = 0; attempt < 10_000; attempt++) {
+            node.failNext(new ReadTimeoutException("this node did not catch up"));
+        }
+        assertFailure(requests.readBarrier(System.nanoTime(), timer), ServerError.TIMED_OUT);
+    }
+
+    @Test
     void pendingRequestsAreLimited() throws Exception {
         node.lead(NodeId.NONE, 4);
         for (int i = 0; i < 3; i++) {

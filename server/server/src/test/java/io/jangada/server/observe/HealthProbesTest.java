@@ -12,6 +12,7 @@ import io.jangada.etcd.rpc.AlarmType;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.server.api.TestPort;
 import io.jangada.server.net.Limit;
+import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.io.IOException;
 import java.net.URI;
@@ -104,6 +105,17 @@ class HealthProbesTest {
         port.node().hangNext();
         assertThat(get("/readyz/linearizable_read"))
                 .isEqualTo("503 [-]linearizable_read failed: etcdserver: request timed out\n");
+    }
+
+    @Test
+    void aMemberThatLagsReportsItsProgress() throws Exception {
+        port.node().lead(NodeId.of(0x22), 4);
+        port.node().lagBehind(7);
+        port.node().failNext(new ServerException(ServerError.TIMED_OUT));
+        long applied = port.node().status().appliedIndex();
+        assertThat(get("/readyz/linearizable_read"))
+                .isEqualTo("503 [-]linearizable_read failed: etcdserver: request timed out. This member follows a"
+                        + " leader, and has applied entry " + applied + " of at least " + (applied + 7) + "\n");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.jangada.api.DiskStatus;
 import io.jangada.api.StorageSpace;
+import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.core.model.DiskStall;
@@ -13,19 +14,27 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.TxnRequest;
+import io.jangada.kv.model.Bytes;
+import io.jangada.kv.watch.Watch;
+import io.jangada.kv.watch.Watches;
 import io.jangada.server.api.TestPort;
+import io.jangada.server.cluster.ClusterRequests;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -183,6 +192,56 @@ class MetricsEndpointTest {
         put("a");
         kv().txn(TxnRequest.getDefaultInstance());
         assertThat(page().of("etcd_mvcc_txn_total")).isEqualTo(1);
+    }
+
+    @Test
+    void onlyFailedHealthChecksAreCounted() throws Exception {
+        HttpRequest health = HttpRequest.newBuilder(URI.create("http://" + port.authority() + "/health"))
+                .build();
+        assertThat(client.send(health, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+        assertThat(page().of("etcd_server_health_failures")).isZero();
+        port.node().lead(NodeId.NONE, 4);
+        assertThat(client.send(health, BodyHandlers.discarding()).statusCode()).isEqualTo(503);
+        assertThat(page().of("etcd_server_health_failures")).isOne();
+    }
+
+    @Test
+    void onlyReadsThatTimeOutAreSlow() throws Exception {
+        RangeRequest read =
+                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+        port.node().failNext(new NodeClosedException("closed"));
+        assertThatThrownBy(() -> kv().range(read)).hasMessageContaining("server stopped");
+        assertThat(page().of("etcd_server_slow_read_indexes_total")).isZero();
+        port.node().hangNext();
+        ClusterRequests<?> requests = port.backend().requests();
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try {
+            assertThatThrownBy(requests.readBarrier(requests.deadlineAfter(Duration.ZERO), timer)::join)
+                    .hasMessageContaining("request timed out");
+        } finally {
+            timer.shutdown();
+        }
+        assertThat(page().of("etcd_server_slow_read_indexes_total")).isOne();
+    }
+
+    @Test
+    void aWatchIsSlowUntilItHasCaughtUp() throws Exception {
+        String slow = "etcd_debugging_mvcc_slow_watcher_total";
+        Watches watches = port.backend().store().watches();
+        put("a");
+        try (Watch past = watches.open(Bytes.of("a"), Bytes.EMPTY, 1, false, () -> {});
+                Watch current = watches.open(Bytes.of("a"), Bytes.EMPTY, 0, false, () -> {})) {
+            assertThat(page().of(slow)).isOne();
+            assertThat(past.poll(Long.MAX_VALUE).events()).hasSize(1);
+            put("a");
+            assertThat(page().of(slow)).isZero();
+            for (int i = 0; i < 128; i++) {
+                put("a");
+            }
+            assertThat(page().of(slow)).isEqualTo(2);
+            assertThat(current.poll(Long.MAX_VALUE).events()).hasSize(129);
+            assertThat(page().of(slow)).isOne();
+        }
     }
 
     @Test
