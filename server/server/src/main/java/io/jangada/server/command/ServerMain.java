@@ -19,7 +19,9 @@ public final class ServerMain {
 
     /** Configures the JVM for a server. Call this before any library is used. */
     public static void prepare() {
-        OutputQueue.replaceStandardStreams(CommandRunner.terminalCharset());
+        System.setOut(OutputQueue.ofProcess("stdout").before(System.out, CommandRunner.terminalCharset()));
+        System.setErr(OutputQueue.ofProcess("stderr").before(System.err, CommandRunner.terminalCharset()));
+        Runtime.getRuntime().addShutdownHook(new Thread(OutputQueue::flushAll, "jangada-flush"));
         // Logback reads the property when the first logger is created. Client commands do not set it and log errors
         // only.
         System.setProperty("jangada.log.level", "INFO");

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * waits. A full queue drops and counts lines until it is empty again. Thread-safe.
  *
  * <p>Logback's {@code AsyncAppender} does not count the events that it drops, does not limit their size, and leaves
- * other writers to {@link System#err} blocked, such as the log of gRPC and the handler of uncaught exceptions.
+ * other writers to standard error blocked, such as the log of gRPC and the handler of uncaught exceptions.
  */
 public final class OutputQueue {
     private static final long MAX_BYTES = 1 << 20;
@@ -49,15 +49,8 @@ public final class OutputQueue {
         });
     }
 
-    /** Replaces standard output and standard error by streams that never block. Call this once, before any output. */
-    public static void replaceStandardStreams(Charset charset) {
-        System.setOut(ofProcess("stdout").before(System.out, charset));
-        System.setErr(ofProcess("stderr").before(System.err, charset));
-        Runtime.getRuntime().addShutdownHook(new Thread(OutputQueue::flushAll, "jangada-flush"));
-    }
-
     /** Returns a queue for which {@link #flushAll} waits. */
-    static OutputQueue ofProcess(String name) {
+    public static OutputQueue ofProcess(String name) {
         OutputQueue queue = new OutputQueue(name);
         ALL.add(queue);
         return queue;
@@ -75,7 +68,7 @@ public final class OutputQueue {
     }
 
     /** Returns a stream that writes to the target through this queue. */
-    PrintStream before(PrintStream target, Charset charset) {
+    public PrintStream before(PrintStream target, Charset charset) {
         OutputStream queued = new OutputStream() {
             @Override
             public void write(int oneByte) {
