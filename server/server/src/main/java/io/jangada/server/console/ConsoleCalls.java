@@ -122,6 +122,8 @@ final class ConsoleCalls {
         boolean authentication = backend.access().state().isEnabled();
         User user = authentication ? userOf(caller) : null;
         session.addProperty("authentication", authentication);
+        // As in /metrics, this needs no user. It explains why a login fails.
+        session.addProperty("hasLeader", backend.watch().leaderKnown());
         if (user != null) {
             session.addProperty("user", user.name());
             session.add("roles", array(user.roles()));

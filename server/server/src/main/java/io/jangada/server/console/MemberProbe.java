@@ -46,7 +46,7 @@ final class MemberProbe implements AutoCloseable {
     private final NodeId member;
     private final SecuritySettings security;
     private final Executor threads;
-    private volatile JsonObject latest = new JsonObject();
+    private volatile @Nullable Answer latest;
     private CompletableFuture<Void> request = CompletableFuture.completedFuture(null);
     private long requestNanos = System.nanoTime() - MIN_INTERVAL_NANOS;
 
@@ -56,22 +56,34 @@ final class MemberProbe implements AutoCloseable {
     private int failures;
     private boolean closed;
 
+    private record Answer(JsonObject fields, long nanos) {}
+
     MemberProbe(NodeId member, SecuritySettings security, Executor threads) {
         this.member = member;
         this.security = security;
         this.threads = threads;
     }
 
-    /** Returns the fields {@code state} and {@code status}, or {@code error}; none before the first answer. */
+    /**
+     * Returns the fields {@code state} and {@code status}, or {@code error}, and their age in {@code ageMillis}. There
+     * are no fields before the first answer.
+     */
     JsonObject latest() {
-        return latest;
+        Answer answer = latest;
+        if (answer == null) {
+            return new JsonObject();
+        }
+        JsonObject fields = answer.fields().deepCopy();
+        fields.addProperty("ageMillis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - answer.nanos()));
+        return fields;
     }
 
     /** Asks the member, unless that has just happened. The future completes when {@link #latest} has the answer. */
     synchronized CompletableFuture<Void> refresh(@Nullable String token, List<HttpUrl> urls) {
         if (request.isDone() && System.nanoTime() - requestNanos >= MIN_INTERVAL_NANOS) {
             requestNanos = System.nanoTime();
-            request = CompletableFuture.runAsync(() -> latest = ask(token, urls), threads);
+            request = CompletableFuture.runAsync(
+                    () -> latest = new Answer(ask(token, urls), System.nanoTime()), threads);
         }
         return request;
     }

@@ -41,9 +41,12 @@ public final class WebConsole implements AutoCloseable {
 
     /** Starts to record the events and the load, until the timer stops. */
     public void record(ScheduledExecutorService timer) {
-        backend.node().onStatusChange(timeline::changed);
+        backend.node().onStatusChange(
+                status -> timeline.changed(status, !backend.rebuild().mayAnswer()));
         RegularCheck.begin(timer, Duration.ofSeconds(1), "record the alarms for the console", () -> {
-            timeline.alarms(backend.alarms().all(), backend.clusterView().currentMembership());
+            if (backend.rebuild().mayAnswer()) {
+                timeline.alarms(backend.alarms().all(), backend.clusterView().currentMembership());
+            }
             others.closeIdle();
         });
         KeyValueStore store = backend.store();

@@ -3,7 +3,7 @@ import {call, controlNodes, stream} from './api.js';
 import {decode, toArray} from './bytes.js';
 import {confirm, field} from './dialog.js';
 import {count, h, hint, size} from './dom.js';
-import {cluster} from './members.js';
+import {cluster, setProcesses} from './members.js';
 
 const NODE_COMMANDS = {
   Stop: 'This kills the process, as a crash does. It stays down until you start it. Its data remains.',
@@ -19,7 +19,7 @@ export function controlNode(member, verb) {
     content: hint(NODE_COMMANDS[verb]),
     verb,
     action: async () => {
-      await controlNodes(`/${member.name}/${verb === 'Start' ? 'restart' : verb.toLowerCase()}`);
+      setProcesses(await controlNodes(`/${member.name}/${verb === 'Start' ? 'restart' : verb.toLowerCase()}`));
       return '';
     },
   });
@@ -30,6 +30,8 @@ export function transferLeadership(member) {
     title: `Make ${member.name} the leader?`,
     content: hint('Writes wait for a moment while the leader changes.'),
     verb: 'Transfer leadership',
+    ifUnknown: 'This dialog closes if the member becomes the leader.',
+    outcome: async () => cluster.leader?.id === member.id && `${member.name} is the leader.`,
     action: async () => {
       await (cluster.leader?.id === cluster.self?.id
         ? call('transfer', {target: member.id})
@@ -52,8 +54,11 @@ export function compact() {
       field('Revision', revision)],
     verb: 'Compact',
     danger: true,
+    ifUnknown: 'It is safe to repeat the compaction.',
     action: async () => {
-      await call('compact', {revision: revision.value});
+      await call('compact', {revision: revision.value}).catch(error => {
+        if (!error.message.includes('has been compacted')) throw error;
+      });
       return `The history before revision ${count(revision.value)} is compacted.`;
     },
   });

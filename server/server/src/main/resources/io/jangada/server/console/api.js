@@ -1,14 +1,21 @@
 // The calls of the server, and the session of the user.
 
 const TIMEOUT_MILLIS = 15_000;
+const LOGIN_WITHOUT_LEADER_MILLIS = 5000;
 const MAX_MESSAGE_BYTES = 32 << 20;
 const UNAUTHENTICATED = 16;
 const PERMISSION_DENIED = 7;
 
-/** The answer of the call `session`: authentication, user and roles; under `jangada dev` also nodes and control. */
+/** After these codes of gRPC, a change may still take effect: canceled, unknown, deadline, internal and unavailable. */
+const OPEN_OUTCOMES = [1, 2, 4, 13, 14];
+
+/** These errors have such a code, but precede any effect. */
+const REJECTIONS = /^no leader|Use another member|not supported for learner/;
+
+/** The answer of the call `session`: authentication, hasLeader, user and roles; in `jangada dev` nodes and control. */
 export let session = {};
 
-/** Sends the event `change` if the user or the need for a login changes. */
+/** Sends the event `change` if the user or the need for a login changes, after `logout` if the user has logged out. */
 export const sessionEvents = new EventTarget();
 
 let base = 'api/';
@@ -20,7 +27,10 @@ export function useNode(url) {
 
 const tooLarge = () =>
   Object.assign(new Error('The answer is too large for the console. Use the command line.'), {tooLarge: true});
-const broken = () => Object.assign(new Error('The connection to the server broke.'), {unanswered: true});
+
+/** Returns the error of a call whose outcome is unknown. */
+const unanswered = message => Object.assign(new Error(message), {unknown: true});
+const broken = () => unanswered('The connection to the server broke.');
 
 /** Returns the response to a call, as soon as its headers have arrived. */
 async function send(name, request, signal) {
@@ -30,11 +40,14 @@ async function send(name, request, signal) {
   try {
     response = await fetch(base + name, {method: 'POST', body: JSON.stringify(request), headers, signal});
   } catch {
-    throw Object.assign(new Error('The server does not answer.'), {unanswered: true});
+    throw unanswered('The server does not answer.');
   }
   if (response.ok) return response;
-  const text = await response.text();
-  throw errorOf(text.startsWith('{') ? JSON.parse(text) : {message: text});
+  const text = await response.text().catch(() => '');
+  if (text.startsWith('{')) throw errorOf(JSON.parse(text));
+  // A proxy can fail after it has passed the call on.
+  if (response.status >= 500) throw unanswered(`The call has failed with the HTTP status ${response.status}.`);
+  throw errorOf({message: text});
 }
 
 function errorOf(body) {
@@ -42,6 +55,8 @@ function errorOf(body) {
   const text = message.replace(/^etcdserver: /, '').trim();
   const error = new Error(text.charAt(0).toUpperCase() + text.slice(1) + (text.endsWith('.') ? '' : '.'));
   error.denied = (code ?? grpc_code) === PERMISSION_DENIED;
+  error.noLeader = text === 'no leader';
+  error.unknown = OPEN_OUTCOMES.includes(code ?? grpc_code) && !REJECTIONS.test(text);
   if ((code ?? grpc_code) === UNAUTHENTICATED || /user name is empty|revision of auth store is old/.test(text)) {
     error.message = 'Log in first.';
     error.denied = true;
@@ -103,13 +118,22 @@ export async function refreshSession(options) {
 export const needsLogin = () => session.authentication && !session.user;
 
 export async function logIn(name, password) {
-  sessionStorage.setItem('token', (await call('login', {name, password})).token);
+  // Without a leader, a member accepts a password that it has, but waits for a leader before it rejects one.
+  const options = session.hasLeader ? {} : {timeout: LOGIN_WITHOUT_LEADER_MILLIS};
+  const {token} = await call('login', {name, password}, options).catch(error => {
+    throw error.noLeader || (error.unknown && !session.hasLeader)
+      ? new Error('This member has not accepted the user and password. There is no leader, so it can accept only '
+        + 'those that it already has. Check them, or repeat the login when there is a leader.')
+      : error;
+  });
+  sessionStorage.setItem('token', token);
   await refreshSession();
 }
 
 export function logOut() {
   sessionStorage.removeItem('token');
-  session = {authentication: true, nodes: session.nodes};
+  session = {authentication: true, hasLeader: session.hasLeader, nodes: session.nodes};
+  sessionEvents.dispatchEvent(new Event('logout'));
   sessionEvents.dispatchEvent(new Event('change'));
 }
 

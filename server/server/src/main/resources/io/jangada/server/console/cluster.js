@@ -2,8 +2,10 @@
 import {compact, controlNode, downloadBackup, transferLeadership} from './actions.js';
 import {needsLogin, session} from './api.js';
 import {loginPrompt} from './dialog.js';
-import {button, clock, count, h, hint, panel, size, update} from './dom.js';
-import {cluster, clusterEvents, indexPercent} from './members.js';
+import {button, clock, count, exact, h, hint, panel, size} from './dom.js';
+import {ANSWER_MILLIS, cluster, clusterEvents, indexPercent} from './members.js';
+import {Reading} from './reading.js';
+import {merge} from './timeline.js';
 
 const CELLS = 40;
 const ROLES = {
@@ -20,24 +22,38 @@ const PARTS = [
 ];
 
 export function showCluster(view, signal) {
-  const render = () => update(view, cluster.self ? [summary(), archive(), members(), timeline()]
-    : cluster.error?.denied && needsLogin() ? loginPrompt('the members') : hint('Connecting …'));
+  const reading = new Reading(signal, {
+    maxAgeMillis: ANSWER_MILLIS,
+    render: () => cluster.self ? [summary(), archive(), members(), timeline()]
+      : needsLogin() && cluster.error?.denied && loginPrompt('the members'),
+  });
+  const render = () => {
+    if (cluster.error) reading.fail(cluster.error);
+    else if (cluster.self) reading.set(cluster, {member: cluster.self.id, time: cluster.time});
+  };
+  view.append(reading.element);
   clusterEvents.addEventListener('change', render, {signal});
   render();
 }
 
-const index = (member, name) => Number(member.state?.[name] ?? 0);
-const isDown = member => Boolean(member.error) || (member.process ?? 'running') !== 'running';
+const index = (member, name) => exact(member.state?.[name]);
+const highest = (...values) => values.reduce((a, b) => a > b ? a : b);
+const lowest = (...values) => values.reduce((a, b) => a < b ? a : b);
+const isCurrent = ({time}) => !cluster.error && Date.now() - time <= ANSWER_MILLIS;
+const isRunning = member => (member.process ?? 'running') === 'running';
+
+/** Only a recent answer shows that a member is up. */
+const isUp = member => isRunning(member) && isCurrent(member) && !member.error;
 
 function summary() {
   const {self, leader, members} = cluster;
-  const figure = (label, value) => h('div.panel', null, h('dt', null, label), h('dd', null, value));
+  const figure = (label, value) => h('div.panel', null,
+    h('dt', null, label), h((value.textContent ?? value).length > 13 ? 'dd.long' : 'dd', null, value));
   return h('dl.figures', null,
-    figure('Leader', h('span', {id: 'leader'}, leader?.name ?? (cluster.error ? 'unknown' : 'none'))),
+    figure('Leader', h('span', {id: 'leader'}, isCurrent(cluster) ? leader?.name ?? 'none' : 'unknown')),
     figure('Term', count(self.state.header.raft_term)),
-    figure('Members up',
-      cluster.error ? 'unknown' : `${members.filter(m => m.state && !isDown(m)).length} of ${members.length}`),
-    figure('Revision', count(self.status.header.revision)),
+    figure('Members up', isCurrent(cluster) ? `${members.filter(isUp).length} of ${members.length}` : 'unknown'),
+    figure('Revision', h('span', {id: 'revision'}, count(self.status.header.revision))),
     figure('Store', size(self.status.dbSize)),
     cluster.index && figure(`Index, of ${size(cluster.index.limitBytes)}`,
       h('span', {id: 'index', title: size(cluster.index.bytes)}, `${indexPercent()} %`)));
@@ -56,11 +72,11 @@ function archive() {
 
 function members() {
   const known = cluster.members.filter(member => member.state);
-  const end = Math.max(1, ...known.map(member => index(member, 'last_index')));
-  const slowest = Math.min(end, ...known.map(member => index(member, 'applied_index')));
+  const end = highest(1n, ...known.map(member => index(member, 'last_index')));
+  const slowest = lowest(end, ...known.map(member => index(member, 'applied_index')));
   // The cells cover enough entries to show the member that lags the most.
-  const step = 10 ** Math.max(0, Math.ceil(Math.log10((end - slowest + 1) / (CELLS - 4))));
-  const scale = {end, step, first: Math.max(0, Math.ceil(end / step) - CELLS) * step + 1};
+  const step = 10n ** BigInt(Math.max(0, Math.ceil(Math.log10(Number(end - slowest + 1n) / (CELLS - 4)))));
+  const scale = {end, step, first: highest(0n, (end + step - 1n) / step - BigInt(CELLS)) * step + 1n};
   return panel('Members and their logs', [button('Compact…', compact), button('Download backup…', downloadBackup)],
     session.control ? hint('Stop or pause the leader, and watch the others elect a new one.') : '',
     cluster.members.map(member => row(member, scale)),
@@ -70,10 +86,11 @@ function members() {
 }
 
 function row(member, scale) {
-  const down = isDown(member);
-  const role = down ? {stopped: 'Stopped', paused: 'Paused'}[member.process] ?? 'No answer'
-    : ROLES[member.state?.role] ?? 'Unknown';
-  const kind = down ? 'bad' : {Leader: 'leader', Follower: 'plain', Learner: 'plain'}[role] ?? 'warning';
+  const down = !isUp(member);
+  const failure = {stopped: 'Stopped', paused: 'Paused'}[member.process]
+    ?? (!cluster.error && member.error && 'No answer');
+  const role = failure || (!down && ROLES[member.state.role]) || 'Unknown';
+  const kind = failure ? 'bad' : {Leader: 'leader', Follower: 'plain', Learner: 'plain'}[role] ?? 'warning';
   const action = (verb, onclick) => button(verb, onclick, {'aria-label': `${verb}: ${member.name}`});
   return h('article.member' + (down ? '.down' : ''), {'data-name': member.name},
     h('div', null,
@@ -85,13 +102,13 @@ function row(member, scale) {
     member.state ? log(member, scale) : h('div'),
     h('div.tools', null,
       (VERBS[member.process] ?? []).map(verb => action(verb, () => controlNode(member, verb))),
-      member.voter && !down && cluster.leader && member !== cluster.leader
+      member.voter && !failure && cluster.leader && member !== cluster.leader
         && action('Make leader', () => transferLeadership(member))));
 }
 
 function health(member) {
-  if ((member.process ?? 'running') !== 'running') return h('p.problem', null, `The process is ${member.process}.`);
-  if (member.error) {
+  if (!isRunning(member)) return h('p.problem', null, `The process is ${member.process}.`);
+  if (member.error && !cluster.error) {
     // The leader may reach a member whose client URL this server cannot reach.
     const progress = !cluster.leader?.error
       && cluster.leader?.state?.membership.members.find(other => other.id === member.id)?.progress;
@@ -99,21 +116,24 @@ function health(member) {
     return h('p.problem', null, member.error,
       replicates && ` It answers the leader, and has the entries up to ${count(progress.match_index)}.`);
   }
-  const problems = (member.status?.errors ?? []).map(text => text.replace('etcdserver: ', ''));
+  if (!isUp(member)) {
+    return hint('Its state is unknown.', member.state && !member.error && ` It answered at ${clock(member.time)}.`);
+  }
+  const problems = (member.status.errors ?? []).map(text => text.replace('etcdserver: ', ''));
   return problems.length > 0 ? h('p.problem', null, 'Not healthy: ', problems.join('; '))
-    : h('p.good', null, member.state && 'Healthy');
+    : h('p.good', null, 'Healthy');
 }
 
 function log(member, {end, step, first}) {
   const partAt = entry => PARTS.find(([, name]) => entry <= index(member, name))?.[0] ?? 'missing';
-  const cells = Array.from({length: CELLS}, (unused, i) => first + i * step)
-    .map(from => h('i.' + (from > end ? 'unused' : partAt(Math.min(end, from + step - 1)))));
-  const bars = PARTS.map(([part, name]) => h('i.' + part, {style: `width: ${100 * index(member, name) / end}%`}));
+  const cells = Array.from({length: CELLS}, (unused, i) => first + BigInt(i) * step)
+    .map(from => h('i.' + (from > end ? 'unused' : partAt(lowest(end, from + step - 1n)))));
+  const bars = PARTS.map(([part, name]) => h('i.' + part, {style: `width: ${100n * index(member, name) / end}%`}));
   const lag = end - index(member, 'applied_index');
   return h('div.log', null,
     h('div.picture', {'aria-hidden': 'true'},
       h('div.whole', null, bars.reverse()), h('div.cells', null, cells),
-      h('small', null, isDown(member) ? 'last known log' : 'whole log'),
+      h('small', null, isUp(member) ? 'whole log' : 'last known log'),
       h('small', null, `entries ${count(first)} to ${count(end)}`, step > 1 && `, ${count(step)} in each box`)),
     h('dl.indexes', null,
       PARTS.map(([part, name]) => h('div', null, h('dt', null, part), h('dd', null, count(index(member, name))))),
@@ -121,10 +141,11 @@ function log(member, {end, step, first}) {
 }
 
 function timeline() {
+  const events = merge(cluster.reports, cluster.leader && cluster.self.state.header.raft_term);
   return panel('Timeline', null,
-    cluster.events.length === 0 ? hint('There are no elections, membership changes or alarms yet.')
-      : h('ol.timeline', {tabindex: 0, 'aria-label': 'Events, the newest first'}, [...cluster.events].reverse()
-        .map(event => h('li', {'data-kind': event.kind}, h('time', null, dayAndTime(event.time)), event.text))));
+    events.length === 0 ? hint('There are no elections, membership changes or alarms yet.')
+      : h('ol.timeline', {tabindex: 0, 'aria-label': 'Events, the newest first'}, events.reverse().map(event =>
+        h('li', {'data-kind': event.kind}, h('time', null, event.late && 'by ', dayAndTime(event.time)), event.text))));
 }
 
 function dayAndTime(millis) {

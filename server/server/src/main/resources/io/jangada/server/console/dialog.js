@@ -1,10 +1,10 @@
 // Dialogs that ask for a confirmation, and the notice of the result.
-import {logIn} from './api.js';
-import {button, h, hint} from './dom.js';
+import {logIn, session} from './api.js';
+import {button, h, hint, repeat} from './dom.js';
 
 let noticeTimer;
 
-function notify(text) {
+export function notify(text) {
   const notice = document.getElementById('notice');
   notice.textContent = text;
   clearTimeout(noticeTimer);
@@ -13,30 +13,52 @@ function notify(text) {
 
 export const field = (label, input) => h('label.field', null, h('span', null, label), input);
 
+/** Closes the dialogs of the previous user. */
+export const closeDialogs = () => document.querySelectorAll('dialog:not(:has([type=password]))')
+  .forEach(dialog => dialog.close());
+
 /**
- * Opens a dialog, and runs the action only if the user confirms. If the action fails, the dialog stays open with the
- * reason.
+ * Opens and returns a dialog, and runs the action only if the user confirms. If the action fails, the dialog stays
+ * open with the reason.
  *
  * @param action gets a signal that aborts when the dialog closes, and returns the text of the notice
+ * @param ifUnknown the advice for an unknown outcome; none if the action changes nothing
+ * @param outcome is called each second after an unknown outcome. It returns the text of the notice once the action has
+ *     taken effect
  */
-export function confirm({title, content, verb, danger, action}) {
+export function confirm({title, content, verb, danger, action, ifUnknown, outcome}) {
   const closed = new AbortController();
+  const {user} = session;
   const failure = h('p.problem', {role: 'alert'});
   const submit = h(danger ? 'button.danger' : 'button.primary', {type: 'submit'}, verb);
+  let isUnknown = false;
+  // The result can arrive after a logout.
+  const report = text => (!user || user === session.user) && notify(text);
+  const succeeded = text => {
+    report(text);
+    dialog.close();
+  };
   const onsubmit = async event => {
     event.preventDefault();
     if (submit.ariaDisabled) return;
     submit.ariaDisabled = 'true';
     failure.textContent = '';
     try {
-      notify(await action(closed.signal));
-      dialog.close();
+      succeeded(await action(closed.signal));
     } catch (error) {
-      failure.textContent = error.message + (error.unanswered ? ' The action may have taken effect.' : '');
-      if (!dialog.open) notify(`${verb}: ${failure.textContent}`);
+      // A rejected repetition says nothing about the first attempt.
+      isUnknown = Boolean(ifUnknown) && !error.settles && (isUnknown || error.unknown);
+      failure.textContent = isUnknown ? `The outcome is unknown. ${error.message} ${ifUnknown}` : error.message;
+      if (!dialog.open) report(`${verb}: ${failure.textContent}`);
     }
     submit.ariaDisabled = null;
   };
+  if (outcome) {
+    repeat(closed.signal, 1000, async () => {
+      const text = isUnknown && !submit.ariaDisabled && await outcome().catch(() => null);
+      if (text) succeeded(text);
+    });
+  }
   const dialog = h('dialog', {'aria-label': title}, h('form', {onsubmit, method: 'dialog'},
     h('h2', null, title), content, failure,
     h('div.tools', null, button('Cancel', () => dialog.close()), submit)));
@@ -46,6 +68,7 @@ export function confirm({title, content, verb, danger, action}) {
   });
   document.body.append(dialog);
   dialog.showModal();
+  return dialog;
 }
 
 export function askForLogin() {

@@ -23,10 +23,23 @@ function setAttribute(element, name, value) {
   else element.setAttribute(name, value);
 }
 
-/** Gives an element new children. Equal parts stay, so an update keeps the focus and the selected text. */
+/**
+ * Gives an element new children. Equal parts stay, so an update keeps the selected text. The focus stays on its
+ * control, even if that moves. If the control disappears, no other one gets the focus.
+ */
 export function update(parent, ...children) {
+  const focused = document.activeElement;
+  const identity = focused !== parent && parent.contains(focused) && identityOf(focused);
   merge(parent, h('div', null, children));
+  if (!identity || (document.activeElement === focused && identityOf(focused) === identity)) return;
+  const moved = [...parent.querySelectorAll(focused.nodeName)].find(each => identityOf(each) === identity);
+  if (moved) moved.focus({preventScroll: true});
+  else focused.blur();
 }
+
+const identityOf = control => [
+  control.nodeName, control.ariaLabel ?? (control.matches('a, button') && control.textContent),
+  control.matches('.key') && control.hash].join();
 
 function merge(current, next) {
   const wanted = [...next.childNodes];
@@ -86,7 +99,9 @@ export async function repeat(signal, pauseMillis, step) {
   }
 }
 
-export const count = value => Number(value ?? 0).toLocaleString('en-US');
+/** The API has its 64-bit integers as strings. After a restore, a Number would round revisions and indexes. */
+export const exact = value => BigInt(value ?? 0);
+export const count = value => (typeof value === 'number' ? value : exact(value)).toLocaleString('en-US');
 export const counted = (value, noun) => `${count(value)} ${noun}${Number(value) === 1 ? '' : 's'}`;
 export const rounded = value => value.toLocaleString('en-US', {maximumSignificantDigits: 3});
 export const clock = millis => new Date(millis).toLocaleTimeString('en-GB');

@@ -2,8 +2,9 @@
 import {call, needsLogin, range} from './api.js';
 import {brief, decode, hexId, rangeOf} from './bytes.js';
 import {loginPrompt} from './dialog.js';
-import {address, count, counted, h, hint, panel, problem, repeat, table, update} from './dom.js';
+import {address, count, counted, h, hint, panel, problem, table} from './dom.js';
 import {addressOf} from './keys.js';
+import {Reading} from './reading.js';
 
 const ROWS = 25;
 const SHOWN_KEYS = 5;
@@ -18,21 +19,19 @@ const leaseLink = id => h('a.key.id', {href: address('leases', {id: hexId(id)})}
 export function showLeases(view, signal) {
   if (needsLogin()) return void view.append(loginPrompt('leases and locks'));
   let visit = new AbortController();
-  signal.addEventListener('abort', () => visit.abort());
+  const reading = new Reading(signal, {ofStore: true, render: data => data && content(data)});
+  view.append(reading.element);
   return parameters => {
     visit.abort();
-    const {signal: left} = visit = new AbortController();
+    visit = new AbortController();
     const id = /^-?[0-9a-f]{1,16}$/.test(parameters.get('id')) ? parameters.get('id') : null;
     const first = Math.max(0, parseInt(parameters.get('from')) || 0);
     // Leases whose keys are too many or not permitted are not asked for them again.
     const keyProblems = new Map();
     const listIds = idLister(id);
-    update(view, hint('Loading …'));
-    repeat(left, 3000, async () => {
-      const content = await listIds().then(ids => page(ids, id, first, keyProblems))
-        .catch(error => panel('Leases', null, problem(error)));
-      if (!left.aborted) update(view, content);
-    });
+    reading.reset();
+    reading.follow(AbortSignal.any([signal, visit.signal]), 3000,
+      async () => page(await listIds(), id, first, keyProblems));
   };
 }
 
@@ -55,12 +54,31 @@ async function page(ids, id, first, keyProblems) {
   // A lock or an election has one key for each client: its name, a slash, and the client's lease.
   const names = new Set(leases.flatMap(lease => lease.keys.filter(key => key.endsWith('/' + hexId(lease.id)))
     .map(key => key.slice(0, key.lastIndexOf('/')))));
-  const locks = await Promise.all([...names].sort().slice(0, ROWS).map(lockRow));
-  const isPart = id || ids.length > ROWS;
+  const locks = await Promise.all([...names].sort().slice(0, ROWS).map(readLock));
+  return {ids, id, first, leases, locks, lockCount: names.size};
+}
+
+/** Returns which locks the table lacks, or nothing if it is complete. */
+function omissions({ids, id, first, leases, locks, lockCount}) {
+  const unread = leases.filter(lease => lease.keyProblem).length;
   return [
-    panel('Locks and elections', isPart && h('span.hint', null, 'of the leases below'),
-      locks.length === 0 ? hint('No lease holds a lock or waits for one.')
-        : table(['Name', 'Holder (lease)', 'Value', 'Waiting, in this order'], locks)),
+    id ? 'These are only the locks of this lease. ' : leases.length < ids.length
+      && `These are only the locks of ${count(leases.length)} of ${counted(ids.length, 'lease')}. `,
+    first + ROWS < ids.length && 'The next page has those of further leases. ',
+    locks.length < lockCount && `The table has the first ${count(locks.length)} of their ${count(lockCount)} locks. `,
+    unread > 0 && `The locks of ${counted(unread, 'lease')} are unknown, because the page cannot list their keys.`,
+  ].filter(Boolean);
+}
+
+function content(data) {
+  const {ids, id, first, leases} = data;
+  const omitted = omissions(data);
+  return [
+    panel('Locks and elections', null,
+      h('p.hint', {id: 'omitted'}, omitted),
+      data.locks.length > 0
+        ? table(['Name', 'Holder (lease)', 'Value', 'Waiting, in this order'], data.locks.map(lockRow))
+        : hint(omitted.length > 0 ? 'None was found.' : 'No lease holds a lock or waits for one.')),
     panel('Leases', null,
       leases.length === 0 ? hint('There are no leases.')
         : table(['Lease', '#Remaining', '#Granted', 'Keys'], leases.map(leaseRow)),
@@ -87,15 +105,14 @@ function leaseRow({id, TTL = 0, grantedTTL, keys, keyProblem}) {
 }
 
 /** The client whose key is the oldest holds the lock. */
-async function lockRow(name) {
+const readLock = name =>
+  range({...rangeOf(name + '/'), sort_target: 'CREATE', sort_order: 'ASCEND', limit: 1 + SHOWN_KEYS})
+    .then(answer => ({...answer, name}), error => ({error, name}));
+
+function lockRow({name, error, kvs: [holder, ...waiting] = [], count: all}) {
   const title = h('a.key', {href: addressOf({prefix: name + '/'})}, brief(name, 80));
-  try {
-    const {kvs: [holder, ...waiting] = [], count: all} = await range(
-      {...rangeOf(name + '/'), sort_target: 'CREATE', sort_order: 'ASCEND', limit: 1 + SHOWN_KEYS});
-    const client = kv => kv.lease ? leaseLink(kv.lease) : keyLink(decode(kv.key));
-    return [title, holder && client(holder), h('span.key', null, brief(decode(holder?.value), 80) || '–'),
-      h('div.items', null, waiting.map(client), all > 1 + SHOWN_KEYS && `and ${count(all - 1 - SHOWN_KEYS)} more`)];
-  } catch (error) {
-    return [title, problem(error), '', ''];
-  }
+  if (error) return [title, problem(error), '', ''];
+  const client = kv => kv.lease ? leaseLink(kv.lease) : keyLink(decode(kv.key));
+  return [title, holder && client(holder), h('span.key', null, brief(decode(holder?.value), 80) || '–'),
+    h('div.items', null, waiting.map(client), all > 1 + SHOWN_KEYS && `and ${count(all - 1 - SHOWN_KEYS)} more`)];
 }

@@ -1,11 +1,9 @@
 // The view Load: charts of the last hour, the usage by prefix, and the slow requests.
 import {call, needsLogin} from './api.js';
 import {brief, decode, parse, show} from './bytes.js';
-import {
-  address, button, clock, count, counted, h, hint, panel, problem, repeat, rounded, size, table, update,
-} from './dom.js';
+import {address, button, clock, count, counted, h, hint, panel, rounded, size, table} from './dom.js';
 import {addressOf} from './keys.js';
-import {cluster} from './members.js';
+import {Reading} from './reading.js';
 import uPlot from './uplot.js';
 
 const HEIGHT = 170;
@@ -30,50 +28,39 @@ const clockOfSeconds = seconds => clock(seconds * 1000);
 const color = name => () => getComputedStyle(document.documentElement).getPropertyValue(name);
 
 export function showLoad(view, signal) {
-  const state = h('div');
-  const slow = h('div', {id: 'slow'});
-  const usage = h('div', {id: 'usage'});
   const boxes = CHARTS.map(() => h('div', {role: 'group'}));
   let prefix = '';
-  view.append(state,
+  const history = new Reading(signal, {render: data => data && drawHistory(data)});
+  // A measurement scans the index, so it is not repeated without a request of the user.
+  const usage = new Reading(signal, {ofStore: true, once: true, render: answer => [
+    prefix && h('nav.path', {'aria-label': 'Prefix'},
+      h('a.key', {href: '#load'}, 'all keys'), h('a.key', {href: addressOf({prefix})}, brief(prefix))),
+    answer && usageOf(prefix, answer)]});
+  const slow = new Reading(signal, {render: (answer, error) => answer ? slowRequests(answer)
+    : error?.denied && hint('Only users with the role root see slow requests.')});
+  view.append(history.element,
     h('div.charts', null, CHARTS.map(([title], i) => panel(title, null, boxes[i]))),
-    panel('Usage by prefix', button('Measure again', () => showUsage()), usage),
-    panel('Slow requests', null, slow));
+    panel('Usage by prefix', button('Measure again', measure), h('div', {id: 'usage'}, usage.element)),
+    panel('Slow requests', null, h('div', {id: 'slow'}, slow.element)));
   const charts = CHARTS.map((chart, i) => createChart(chart, boxes[i], signal));
 
-  async function showHistory() {
-    try {
-      const history = await call('load');
-      charts.forEach(draw => draw(history));
-      update(state, hint(`The requests that clients have sent to ${cluster.self?.name ?? 'this member'}, `,
-        'and its disk, in the last hour. ',
-        history.time.length === 0 ? 'The first values appear in a few seconds.' : 'Each point covers 5 seconds.'));
-    } catch (error) {
-      update(state, problem(error));
-    }
+  function drawHistory(data) {
+    charts.forEach(draw => draw(data));
+    return hint('The requests that clients have sent to this member, and its disk, in the last hour. ',
+      data.time.length === 0 ? 'The first values appear in a few seconds.' : 'Each point covers 5 seconds.');
   }
 
-  // A measurement scans the index, so it is not repeated without a request of the user.
-  async function showUsage() {
-    const asked = prefix;
-    update(usage, hint(needsLogin() ? 'Log in to see the usage.' : 'Measuring …'));
-    if (needsLogin()) return;
-    const content = await call('usage', {prefix: btoa(asked)}).then(answer => usageOf(asked, answer), problem);
-    if (asked === prefix) {
-      update(usage, asked && h('nav.path', {'aria-label': 'Prefix'},
-        h('a.key', {href: '#load'}, 'all keys'),
-        h('a.key', {href: addressOf({prefix: asked})}, brief(asked))), content);
-    }
+  function measure() {
+    usage.reset();
+    if (needsLogin()) usage.fail(new Error('Log in to see the usage.'));
+    else usage.load(() => call('usage', {prefix: btoa(prefix)}));
   }
 
-  repeat(signal, 2500, async () => {
-    await showHistory();
-    update(slow, await call('slow').then(slowRequests,
-      error => error.denied ? hint('Only users with the role root see slow requests.') : problem(error)));
-  });
+  history.follow(signal, 2500, () => call('load'));
+  slow.follow(signal, 2500, () => call('slow'));
   return parameters => {
     prefix = parse(parameters.get('prefix') ?? '');
-    showUsage();
+    measure();
   };
 }
 

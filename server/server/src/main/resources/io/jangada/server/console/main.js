@@ -1,7 +1,7 @@
 // Selects the view by the address, and shows the session and the problems of the whole cluster.
 import {logOut, needsLogin, session, sessionEvents} from './api.js';
 import {showCluster} from './cluster.js';
-import {askForLogin} from './dialog.js';
+import {askForLogin, closeDialogs} from './dialog.js';
 import {button, h, update} from './dom.js';
 import {showKeys} from './keys.js';
 import {showLeases} from './leases.js';
@@ -16,7 +16,17 @@ const NEARLY_FULL_PERCENT = 80;
 
 let shown = null;
 
+/** Counts the logouts in this tab. Each entry of its history has the count of its first visit. */
+const logouts = () => Number(sessionStorage.getItem('logouts'));
+
+/** An address from before a logout loses its parameters, because they name keys. */
+function forgetOldAddress() {
+  const isOld = history.state !== null && history.state !== logouts();
+  history.replaceState(logouts(), '', isOld ? location.hash.replace(/\?.*/s, '') : undefined);
+}
+
 function navigate() {
+  forgetOldAddress();
   const [wanted, query] = location.hash.slice(1).split(/\?(.*)/s);
   const name = VIEWS.has(wanted) ? wanted : 'cluster';
   if (shown?.name !== name) {
@@ -42,11 +52,13 @@ function showState() {
 }
 
 function warning() {
-  if (cluster.error && !cluster.error.denied) return `${cluster.error.message} The page shows the last known state, and keeps trying.`;
-  if (!cluster.self) return null;
-  if (cluster.leader) return indexWarning();
+  if (cluster.error && !cluster.error.denied) {
+    return `${cluster.error.message} The page shows the last known state, and keeps trying.`;
+  }
+  if (session.hasLeader !== false) return indexWarning();
   const voters = cluster.members.filter(member => member.voter).length;
-  return `There is no leader. An election needs ${Math.floor(voters / 2) + 1} of the ${voters} voters. `
+  return 'There is no leader. '
+    + (voters > 0 ? `An election needs ${Math.floor(voters / 2) + 1} of the ${voters} voters. ` : '')
     + 'Until then, writes fail, and the keys shown may be outdated.'
     + (needsLogin() ? ' You can log in with a password that this member already has.' : '');
 }
@@ -58,8 +70,10 @@ function indexWarning() {
     + 'Delete keys and run "jangada compact", or raise JANGADA_MEMORY on every member.';
 }
 
+sessionEvents.addEventListener('logout', () => sessionStorage.setItem('logouts', logouts() + 1));
 // A new user must not see the data of the previous one.
 sessionEvents.addEventListener('change', () => {
+  closeDialogs();
   shown?.end.abort();
   shown = null;
   navigate();

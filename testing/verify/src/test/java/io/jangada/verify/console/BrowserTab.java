@@ -181,12 +181,22 @@ final class BrowserTab implements AutoCloseable {
         await("document.querySelector(%s)?.innerText.includes(%s)", selector, part);
     }
 
-    /** Waits for a button or link with this text, moves the focus to it, and presses Enter. */
-    void press(String within, String text) {
+    /** Waits until the data in an element is {@code live}, {@code stale} or {@code unknown}. */
+    void awaitState(String within, String state) {
+        await("document.querySelector(%s + ' .reading')?.dataset.state === %s", within, state);
+    }
+
+    /** Waits for a button or link with this text, and moves the focus to it. */
+    void focus(String within, String text) {
         await(
                 "[...document.querySelectorAll(%s + ' :is(a, button)')].filter(each => each.textContent === %s)"
                         + ".some(each => (each.focus(), document.activeElement === each))",
                 within, text);
+    }
+
+    /** Waits for a button or link with this text, and presses Enter on it. */
+    void press(String within, String text) {
+        focus(within, text);
         key("Enter", 13, "\r");
     }
 

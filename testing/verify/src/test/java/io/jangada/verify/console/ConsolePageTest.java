@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.jangada.api.ClusterId;
+import io.jangada.core.model.NodeId;
 import io.jangada.etcd.auth.Permission;
 import io.jangada.etcd.mvcc.KeyValue;
 import io.jangada.etcd.rpc.AlarmRequest;
@@ -20,14 +22,23 @@ import io.jangada.etcd.rpc.LeaseGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RequestOp;
+import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.etcd.rpc.TxnRequest;
+import io.jangada.kv.BackupState;
+import io.jangada.kv.KeyValueStore;
 import io.jangada.ports.FreePorts;
 import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.data.BackupHeader;
+import io.jangada.server.data.BackupWriter;
 import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.HealthProbe;
+import io.jangada.verify.process.LocalCommand;
 import io.jangada.verify.process.StartScript;
 import io.jangada.verify.process.Waiting;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 class ConsolePageTest {
     private static final int KEYS = Integer.getInteger("console.keys", 5_000);
+    private static final long LARGE_REVISION = 1L << 60;
     private static final String SCRIPT = "<script>window.ran=1</script>";
     private static final String IMAGE = "<img src=x onerror='window.ran=1'>";
     private static final String JSON = "{\"replicas\":3,\"id\":12345678901234567890,\"zones\":[\"a\",\"b\"]}";
@@ -87,9 +99,11 @@ class ConsolePageTest {
             actsOnTheCluster(tab);
             fitsANarrowWindow(tab);
             showsAFailover(tab);
+            new StateSteps(tab, this::node).run();
             createUsers();
             tab.open("http://127.0.0.1:" + port + "/console/?again#keys");
             limitsAUser(tab);
+            keepsADraftUntilTheLogout(tab);
             allowsRoot(tab);
             logsInWithoutALeader(tab);
             assertThat(tab.errors()).isEmpty();
@@ -98,35 +112,107 @@ class ConsolePageTest {
     }
 
     @Test
-    void theMembersAreNeverShownAsDownIfTheirStateIsUnknown() throws IOException {
+    void aSingleMemberStopsAndReturnsWithLargeRevisions() throws IOException {
         Path browser = BrowserTab.program();
         String url = "http://127.0.0.1:" + port;
-        String flags = "server --strict-auth true --data-dir data --listen-client-urls " + url
-                + " --listen-peer-urls http://127.0.0.1:" + (port + 1);
-        String options = "-XX:TieredStopAtLevel=1 -Djangada.password.rounds=5000";
         try (BrowserTab tab = new BrowserTab(browser, folder)) {
-            try (ChildProcess member = ChildProcess.start(
-                    StartScript.command(flags.split(" ")),
-                    folder,
-                    Map.of("JAVA_HOME", System.getProperty("java.home"), "JANGADA_JAVA_OPTS", options),
-                    folder.resolve("server.log"))) {
-                Waiting.until(
-                        "health", BrowserTab.LIMIT, () -> HealthProbe.isHealthy("127.0.0.1:" + port), member::log);
+            try (ChildProcess member = startAlone("data")) {
+                awaitHealth(member);
                 tab.open(url + "/console/");
                 tab.awaitText(".figures", "1 of 1");
+                tab.awaitState("main", "live");
+            }
+            tab.awaitText("#banner", "The page shows the last known state");
+            tab.awaitState("main", "stale");
+            assertThat(tab.text("main")).doesNotContain("of 1", "Healthy", "No answer");
+            restoreWithALargeRevision("restored");
+            try (ChildProcess member = startAlone("restored")) {
+                awaitHealth(member);
+                showsLargeRevisionsExactly(tab);
                 createUsers();
                 logIn(tab, "reader");
                 tab.awaitText(".figures", "1 of 1");
                 tab.press("header", "Log out");
                 tab.awaitText("body", "Log in to see the");
                 assertThat(tab.text("body")).doesNotContain("of 1", "No answer", url, "There is no leader");
-                logIn(tab, "reader");
-                tab.awaitText(".figures", "1 of 1");
             }
-            tab.awaitText("#banner", "The page shows the last known state");
-            assertThat(tab.text(".figures")).doesNotContain("of 1");
             assertThat(tab.errors()).isEmpty();
         }
+    }
+
+    private ChildProcess startAlone(String data) throws IOException {
+        String flags = "server --strict-auth true --data-dir " + data + " --listen-client-urls http://127.0.0.1:" + port
+                + " --listen-peer-urls http://127.0.0.1:" + (port + 1);
+        String options = "-XX:TieredStopAtLevel=1 -Djangada.password.rounds=5000";
+        return ChildProcess.start(
+                StartScript.command(flags.split(" ")),
+                folder,
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "JANGADA_JAVA_OPTS", options),
+                folder.resolve("server.log"));
+    }
+
+    private void restoreWithALargeRevision(String data) throws IOException {
+        ByteArrayOutputStream state = new ByteArrayOutputStream();
+        try (KeyValueStore store = KeyValueStore.inMemory();
+                BackupState empty = store.backup()) {
+            empty.writeTo(state);
+        }
+        // The revision and the compact revision end the header (docs/internals/formats/store.md).
+        byte[] raised = ByteBuffer.wrap(state.toByteArray())
+                .putLong(24, LARGE_REVISION)
+                .putLong(32, LARGE_REVISION)
+                .array();
+        Path backup = folder.resolve("large.backup");
+        try (OutputStream out = Files.newOutputStream(backup)) {
+            BackupHeader header = new BackupHeader(new ClusterId(1), NodeId.of(1), 0, 0, LARGE_REVISION, 1);
+            BackupWriter.write(header, content -> content.write(raised), out);
+        }
+        ChildProcess.Finished restore = LocalCommand.run(
+                "snapshot",
+                "restore",
+                backup.toString(),
+                "--data-dir=" + folder.resolve(data),
+                "--listen-peer-urls=http://127.0.0.1:" + (port + 1));
+        assertThat(restore.exitCode()).as(restore.output()).isZero();
+    }
+
+    private void awaitHealth(ChildProcess member) {
+        Waiting.until("health", BrowserTab.LIMIT, () -> HealthProbe.isHealthy("127.0.0.1:" + port), member::log);
+    }
+
+    /** Above 2^53, adjacent revisions can be equal as numbers of JavaScript. */
+    private void showsLargeRevisionsExactly(BrowserTab tab) throws IOException {
+        tab.evaluate("location.hash = 'keys?prefix=/app/&key=/app/large'");
+        tab.awaitState("#changes", "live");
+        String revision = "";
+        for (String value : List.of("first", "second", "third")) {
+            put("/app/large", value);
+            assertThat(get("/app/large").get(0).getModRevision()).isGreaterThan(LARGE_REVISION);
+            revision = String.format(Locale.US, "%,d", get("/app/large").get(0).getModRevision());
+            tab.awaitText("#value", "changed at revision " + revision);
+            tab.awaitText("#list", revision);
+            tab.awaitText("#changes", revision);
+        }
+        tab.picture("large-keys");
+        tab.press("header", "Cluster");
+        tab.awaitText("#revision", revision);
+        long applied = server.maintenance()
+                .status(StatusRequest.getDefaultInstance())
+                .getRaftAppliedIndex();
+        tab.awaitText(".indexes", String.format(Locale.US, "%,d", applied));
+        tab.picture("large-cluster");
+        tab.evaluate("history.back()");
+        tab.press("#value", "2");
+        tab.awaitText("#value pre", "second");
+        tab.press("#value", "Edit…");
+        tab.type("value", "fourth");
+        tab.confirm("Save");
+        assertThat(get("/app/large").get(0).getVersion()).isEqualTo(4);
+        tab.press("header", "Cluster");
+    }
+
+    private ServerEndpoint node(int number) {
+        return ServerEndpoint.parse("127.0.0.1:" + (port + 10 * (number - 1)), BrowserTab.LIMIT);
     }
 
     private void fill() {
@@ -227,6 +313,9 @@ class ConsolePageTest {
         tab.type("value", "canceled");
         tab.key("Escape", 27, "");
         tab.press("#value", "Edit…");
+        tab.confirm("Discard draft");
+        tab.await("!document.getElementById('value').innerText.includes('Unsaved')");
+        tab.press("#value", "Edit…");
         tab.type("value", "mine");
         put("/app/new", "of another client");
         tab.press("dialog", "Save");
@@ -307,11 +396,7 @@ class ConsolePageTest {
         // The page uses n1, so the transfers begin both at a follower and at the leader.
         for (String name : List.of("n2", "n1", "n3", "n1")) {
             tab.awaitText(".figures", "3 of 3");
-            if (!tab.text("#leader").equals(name)) {
-                tab.press(member(name), "Make leader");
-                tab.confirm("Transfer leadership");
-                tab.awaitText("#leader", name);
-            }
+            makeLeader(tab, name);
         }
         for (AlarmRequest.AlarmAction action :
                 List.of(AlarmRequest.AlarmAction.ACTIVATE, AlarmRequest.AlarmAction.DEACTIVATE)) {
@@ -333,6 +418,20 @@ class ConsolePageTest {
         assertThat(status.exitCode()).as(status.output()).isZero();
         tab.evaluate("location.hash = 'keys?key=/app/config'");
         tab.awaitText("#value", "Older ones are compacted");
+    }
+
+    private static String leaderOf(BrowserTab tab) {
+        String name = "import('./members.js').then(({cluster}) => cluster.leader?.name)";
+        tab.await(name + ".then(Boolean)");
+        return tab.evaluate(name);
+    }
+
+    static void makeLeader(BrowserTab tab, String name) {
+        if (!leaderOf(tab).equals(name)) {
+            tab.press(member(name), "Make leader");
+            tab.confirm("Transfer leadership");
+            tab.awaitText("#leader", name);
+        }
     }
 
     private static String member(String name) {
@@ -367,9 +466,9 @@ class ConsolePageTest {
         command(tab, "n1", "Stop");
         tab.awaitText(member("n1"), "Stopped");
         tab.await("/^n[23]$/.test(document.getElementById('leader').innerText)");
-        String leader = tab.text("#leader");
+        String leader = leaderOf(tab);
         tab.awaitText(".timeline", leader + " is the leader of term " + tab.text(".figures :nth-child(2) dd"));
-        ServerEndpoint survivor = ServerEndpoint.parse("127.0.0.1:" + (port + 10), BrowserTab.LIMIT);
+        ServerEndpoint survivor = node(2);
         for (int i = 0; i < 12; i++) {
             var unused = survivor.kv().put(putOf("/app/count", "" + i).build());
         }
@@ -482,9 +581,31 @@ class ConsolePageTest {
         tab.press("#list", "/app/");
         tab.press("#list", "config");
         tab.press("#value", "Edit…");
+        tab.type("value", "draft");
         isDenied(tab, "Save");
+    }
+
+    private static void keepsADraftUntilTheLogout(BrowserTab tab) {
+        tab.press("#value", "Edit…");
+        tab.evaluate("sessionStorage.setItem('token', 'expired')");
+        tab.awaitText("main", "Log in to see keys");
+        logIn(tab, "reader");
+        tab.press("#value", "Edit…");
+        assertThat(tab.evaluate("document.querySelector('textarea').value")).isEqualTo("draft");
+        tab.press("dialog", "Cancel");
+
+        tab.press("#list", "binary");
+        tab.awaitText("#value h2", "/app/binary");
         tab.press("header", "Log out");
         tab.awaitText("main", "Log in to see keys");
+        assertThat(tab.evaluate("location.hash + document.body.textContent")).doesNotContain("app", "binary");
+        tab.evaluate("new Promise(done => (addEventListener('popstate', () => setTimeout(done)), history.back()))");
+        tab.await("location.hash === '#keys'");
+        logIn(tab, "reader");
+        tab.evaluate("location.hash = 'keys?prefix=/app/&key=/app/config'");
+        tab.awaitText("#value pre", "replicas");
+        assertThat(tab.text("#value")).doesNotContain("Unsaved");
+        tab.press("header", "Log out");
     }
 
     private void allowsRoot(BrowserTab tab) {
@@ -493,11 +614,7 @@ class ConsolePageTest {
         tab.awaitText("#list", "/secret/");
         tab.press("header", "Cluster");
         for (String name : List.of("n2", "n3")) {
-            if (!tab.text("#leader").equals(name)) {
-                tab.press(member(name), "Make leader");
-                tab.confirm("Transfer leadership");
-                tab.awaitText("#leader", name);
-            }
+            makeLeader(tab, name);
         }
         tab.awaitText(member("n1"), "Pause");
     }
@@ -508,6 +625,12 @@ class ConsolePageTest {
         tab.awaitText("#banner", "There is no leader");
         tab.press("header", "Log out");
         tab.awaitText("#banner", "You can log in");
+        tab.press("header", "Log in");
+        tab.type("user", "reader");
+        tab.type("password", "wrong");
+        tab.press("dialog", "Log in");
+        tab.awaitText("dialog", "has not accepted the user and password. There is no leader");
+        tab.press("dialog", "Cancel");
         logIn(tab, "reader");
     }
 }
