@@ -1,6 +1,7 @@
 package io.jangada.server.command;
 
 import io.jangada.server.net.NameCache;
+import io.jangada.server.observe.OutputQueue;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import picocli.CommandLine;
@@ -18,6 +19,9 @@ public final class ServerMain {
 
     /** Configures the JVM for a server. Call this before any library is used. */
     public static void prepare() {
+        System.setOut(OutputQueue.ofProcess("stdout").before(System.out, CommandRunner.terminalCharset()));
+        System.setErr(OutputQueue.ofProcess("stderr").before(System.err, CommandRunner.terminalCharset()));
+        Runtime.getRuntime().addShutdownHook(new Thread(OutputQueue::flushAll, "jangada-flush"));
         // Logback reads the property when the first logger is created. Client commands do not set it and log errors
         // only.
         System.setProperty("jangada.log.level", "INFO");
