@@ -1,19 +1,14 @@
 package io.jangada.cli;
 
-import io.grpc.StatusRuntimeException;
-import io.jangada.cli.client.ClientException;
 import io.jangada.cli.client.ClusterClient;
+import io.jangada.cli.client.EndpointLoop;
 import io.jangada.cli.output.MessageJson;
 import io.jangada.etcd.rpc.AlarmMember;
 import io.jangada.etcd.rpc.AlarmRequest;
 import io.jangada.etcd.rpc.AlarmRequest.AlarmAction;
 import io.jangada.etcd.rpc.AlarmResponse;
-import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -53,34 +48,19 @@ final class AlarmCommand extends CommandGroup {
         public Integer call() {
             AlarmResponse.Builder answer = AlarmResponse.newBuilder();
             Set<AlarmMember> alarms = new LinkedHashSet<>();
-            List<String> unreachable = new ArrayList<>();
-            List<String> problems = new ArrayList<>();
-            List<ServerEndpoint> endpoints = endpoints();
-            for (ServerEndpoint endpoint : endpoints) {
-                try {
-                    AlarmResponse response = endpoint.maintenance().alarm(AlarmRequest.getDefaultInstance());
-                    answer.setHeader(response.getHeader());
-                    alarms.addAll(response.getAlarmsList());
-                } catch (StatusRuntimeException e) {
-                    if (CallProblem.neverSent(e)) {
-                        unreachable.add(CallProblem.unreachable(endpoint, e));
-                        problems.add(endpoint + ": " + CallProblem.unreachable(e));
-                    } else {
-                        problems.add(endpoint + ": " + CallProblem.message(endpoint, e) + " ("
-                                + e.getStatus().getCode() + ")");
-                    }
-                }
-            }
-            if (unreachable.size() == endpoints.size()) {
-                throw ClientException.unreachable(unreachable);
+            EndpointLoop.Outcomes<AlarmResponse> outcomes = new EndpointLoop(endpoints())
+                    .each("", endpoint -> endpoint.maintenance().alarm(AlarmRequest.getDefaultInstance()));
+            for (AlarmResponse response : outcomes.answers().values()) {
+                answer.setHeader(response.getHeader());
+                alarms.addAll(response.getAlarmsList());
             }
             if (isJson()) {
                 out().println(MessageJson.of(answer.addAllAlarms(alarms)));
             } else {
                 alarms.forEach(alarm -> out().println(text(alarm)));
             }
-            problems.forEach(err()::println);
-            return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+            outcomes.problems().forEach((address, problem) -> err().println(address + ": " + problem));
+            return outcomes.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         }
 
         /** Returns the line that etcdctl prints for this alarm. */

@@ -1,12 +1,14 @@
 package io.jangada.cli;
 
 import io.jangada.cli.client.ClientException;
-import io.jangada.cli.client.ClusterClient;
+import io.jangada.cli.client.EndpointLoop;
 import io.jangada.cli.client.ErrorAdvice;
+import io.jangada.etcd.rpc.DefragmentRequest;
 import io.jangada.etcd.rpc.DefragmentResponse;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,25 +31,21 @@ final class DefragCommand extends ClientCommand {
     @Override
     public Integer call() {
         List<ServerEndpoint> endpoints = forDiskWork(cluster ? endpoints(clientUrls()) : endpoints());
-        int failed = 0;
-        int unreachable = 0;
-        for (ServerEndpoint endpoint : endpoints) {
-            long start = System.nanoTime();
-            try {
-                DefragmentResponse response = new ClusterClient(List.of(endpoint)).defragment();
-                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-                print(response, List.of("Finished defragmenting etcd member[" + endpoint + "]. took " + millis + "ms"));
-            } catch (ClientException e) {
-                notice("Cannot defragment " + endpoint + ": " + e.getMessage());
-                ErrorAdvice.of(String.valueOf(e.getMessage())).lines().forEach(err()::println);
-                failed++;
-                unreachable += e.kind() == ClientException.Kind.UNREACHABLE ? 1 : 0;
-            }
-        }
-        if (failed == 0) {
-            return ExitCode.OK;
-        }
-        return unreachable == endpoints.size() ? ExitCode.UNREACHABLE : ExitCode.FAILED;
+        Map<String, String> problems = new EndpointLoop(endpoints)
+                .each(". The server may still be working. It is safe to repeat the command.", this::defragment)
+                .problems();
+        problems.forEach((address, problem) -> {
+            notice("Cannot defragment " + address + ": " + problem);
+            ErrorAdvice.of(problem).lines().forEach(err()::println);
+        });
+        return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private int defragment(ServerEndpoint endpoint) {
+        long start = System.nanoTime();
+        DefragmentResponse response = endpoint.maintenance().defragment(DefragmentRequest.getDefaultInstance());
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+        return print(response, List.of("Finished defragmenting etcd member[" + endpoint + "]. took " + millis + "ms"));
     }
 
     private List<String> clientUrls() {

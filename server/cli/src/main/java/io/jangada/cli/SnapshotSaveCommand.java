@@ -2,14 +2,14 @@ package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.jangada.cli.client.BackupStream;
 import io.jangada.cli.client.ClientException;
+import io.jangada.cli.client.EndpointLoop;
+import io.jangada.cli.client.EndpointLoop.Retry;
 import io.jangada.cli.output.BackupReport;
 import io.jangada.cli.output.BackupTarget;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
-import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.data.BackupFile;
@@ -18,8 +18,7 @@ import io.jangada.server.etcdfile.Progress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.EnumSet;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,8 +40,9 @@ import picocli.CommandLine.Parameters;
             "3:no server can be reached"
         })
 final class SnapshotSaveCommand extends ClientCommand {
-    private static final Set<Status.Code> REJECTED_USER =
-            Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.PERMISSION_DENIED);
+    /** All members would reject the same user, but each can have another problem. */
+    private static final Set<Status.Code> OF_ONE_SERVER =
+            EnumSet.complementOf(EnumSet.of(Status.Code.INVALID_ARGUMENT, Status.Code.PERMISSION_DENIED));
 
     @Parameters(paramLabel = "FILE", description = "The file to create, or - for standard output.")
     private Path file = Path.of("");
@@ -79,33 +79,14 @@ final class SnapshotSaveCommand extends ClientCommand {
 
     /** Returns the first server that answers a read. A linearizable read proves that it has applied earlier writes. */
     private ServerEndpoint endpoint() {
-        List<String> problems = new ArrayList<>();
-        boolean reached = false;
-        boolean rejected = false;
-        for (ServerEndpoint endpoint : endpoints()) {
-            try {
-                RangeResponse unused = endpoint.kv()
-                        .range(RangeRequest.newBuilder()
-                                .setKey(ByteString.copyFrom(new byte[1]))
-                                .setSerializable(serializable)
-                                .build());
-                return endpoint;
-            } catch (StatusRuntimeException e) {
-                boolean neverSent = CallProblem.neverSent(e);
-                reached |= !neverSent;
-                rejected |= REJECTED_USER.contains(e.getStatus().getCode());
-                problems.add(endpoint + ": " + (neverSent ? CallProblem.unreachable(e) : describe(e.getStatus())));
-            }
-        }
-        String remedy = reached && !serializable
-                ? " If the majority is lost, use --serializable to save the state of one member."
-                : " Name running servers with --endpoints.";
-        throw new ClientException(
-                reached ? ClientException.Kind.FAILED : ClientException.Kind.UNREACHABLE,
-                "No server can provide a backup: " + String.join("; ", problems) + "." + (rejected ? "" : remedy));
-    }
-
-    private static String describe(Status status) {
-        return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
+        String remedy = ". If the majority is lost, use --serializable to save the state of one member.";
+        return new EndpointLoop(endpoints()).first(new Retry(OF_ONE_SERVER, serializable ? "" : remedy), endpoint -> {
+            RangeResponse unused = endpoint.kv()
+                    .range(RangeRequest.newBuilder()
+                            .setKey(ByteString.copyFrom(new byte[1]))
+                            .setSerializable(serializable)
+                            .build());
+            return endpoint;
+        });
     }
 }

@@ -249,8 +249,7 @@ class CommandLineTest {
             assertThat(out.toString()).containsPattern("(n2 \\([0-9a-f]+\\) is the leader now\\.\\R){2}");
             assertThat(run("transfer", "--endpoints=" + cluster.endpoint(0))).isEqualTo(ExitCode.FAILED);
             assertThat(err.toString())
-                    .contains("No endpoint can execute the request")
-                    .contains("not leader");
+                    .contains("not leader", "Name the leader, or all members, with --endpoints");
         }
     }
 
@@ -271,7 +270,7 @@ class CommandLineTest {
             cluster.stop(1);
             assertThat(run("snapshot", "save", endpoints, "--timeout", "300", file + "2"))
                     .isEqualTo(ExitCode.FAILED);
-            assertThat(err.toString()).contains("No server can provide a backup", "use --serializable");
+            assertThat(err.toString()).contains("No endpoint can execute the request", "use --serializable");
             succeeds("snapshot", "save", endpoints, "--serializable", file + "2");
         }
         succeeds("snapshot", "status", file);

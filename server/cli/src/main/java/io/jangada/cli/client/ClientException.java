@@ -15,10 +15,16 @@ public final class ClientException extends RuntimeException {
     }
 
     private final Kind kind;
+    private final String problem;
 
     public ClientException(Kind kind, String message) {
-        super(message);
+        this(kind, message, "");
+    }
+
+    private ClientException(Kind kind, String problem, String remedy) {
+        super(problem + remedy);
         this.kind = kind;
+        this.problem = problem;
     }
 
     /**
@@ -31,7 +37,12 @@ public final class ClientException extends RuntimeException {
                 ? "Check the addresses in --endpoints."
                 : "Start the server, or name running servers with --endpoints. 'jangada dev' starts a local cluster.";
         return new ClientException(
-                Kind.UNREACHABLE, "Cannot reach a server at " + String.join(", ", endpoints) + ". " + remedy);
+                Kind.UNREACHABLE, "Cannot reach a server at " + String.join(", ", endpoints), ". " + remedy);
+    }
+
+    /** Returns the message without the advice about {@code --endpoints}. */
+    public String problem() {
+        return problem;
     }
 
     public Kind kind() {

@@ -3,16 +3,14 @@ package io.jangada.cli.client;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.jangada.cli.client.EndpointLoop.Retry;
 import io.jangada.etcd.rpc.AlarmRequest;
 import io.jangada.etcd.rpc.AlarmResponse;
 import io.jangada.etcd.rpc.AuthGrpc;
 import io.jangada.etcd.rpc.ClusterGrpc;
 import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.CompactionResponse;
-import io.jangada.etcd.rpc.DefragmentRequest;
-import io.jangada.etcd.rpc.DefragmentResponse;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.DeleteRangeResponse;
 import io.jangada.etcd.rpc.KVGrpc;
@@ -38,15 +36,11 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.TxnRequest;
 import io.jangada.etcd.rpc.TxnResponse;
-import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
-import io.jangada.server.net.ServerError;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes keys, leases, alarms, users and roles. A write with an unknown outcome is not repeated on another
@@ -61,15 +55,11 @@ public final class ClusterClient {
     private static final String CHECK_KEY = ". The outcome of the write is unknown: read the key before you repeat it.";
 
     private final List<ServerEndpoint> endpoints;
-    private final @Nullable Channel[] channels;
-    private int current;
+    private final EndpointLoop loop;
 
     public ClusterClient(List<ServerEndpoint> endpoints) {
-        if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("the list of endpoints is empty");
-        }
         this.endpoints = List.copyOf(endpoints);
-        this.channels = new Channel[endpoints.size()];
+        this.loop = new EndpointLoop(endpoints);
     }
 
     /** Connects to a server, so that the next call does not include the time for that. */
@@ -97,12 +87,6 @@ public final class ClusterClient {
         return call(
                 ". The outcome is unknown. It is safe to repeat the compaction.",
                 channel -> KVGrpc.newBlockingStub(channel).compact(request));
-    }
-
-    public DefragmentResponse defragment() {
-        return call(
-                ". The server may still be working. It is safe to repeat the command.",
-                channel -> MaintenanceGrpc.newBlockingStub(channel).defragment(DefragmentRequest.getDefaultInstance()));
     }
 
     public MemberListResponse members() {
@@ -155,13 +139,12 @@ public final class ClusterClient {
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         Duration limit = ttl.dividedBy(3);
         boolean shortens =
-                endpoints.size() > 1 && limit.compareTo(endpoints.get(current).timeout()) < 0;
+                endpoints.size() > 1 && limit.compareTo(endpoints.get(0).timeout()) < 0;
         try {
-            return call(
-                    REPEATABLE,
-                    Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED),
-                    channel -> ClientCalls.blockingUnaryCall(
-                            shortens ? endpoints.get(current).withTimeout(limit).channel() : channel,
+            return loop.first(
+                    new Retry(Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED), ""),
+                    endpoint -> ClientCalls.blockingUnaryCall(
+                            (shortens ? endpoint.withTimeout(limit) : endpoint).channel(),
                             LeaseGrpc.getLeaseKeepAliveMethod(),
                             CallOptions.DEFAULT,
                             request));
@@ -189,58 +172,7 @@ public final class ClusterClient {
     }
 
     private <T> T call(String adviceIfUnknown, Function<Channel, T> action) {
-        return call(
-                adviceIfUnknown,
-                adviceIfUnknown.equals(REPEATABLE) ? Set.of(Status.Code.UNAVAILABLE) : Set.of(),
-                action);
-    }
-
-    private <T> T call(String adviceIfUnknown, Set<Status.Code> repeatedAfter, Function<Channel, T> action) {
-        @Nullable ClientException failure = null;
-        List<String> unreachable = new ArrayList<>();
-        for (int tried = 0; tried < endpoints.size(); tried++) {
-            try {
-                return action.apply(channel());
-            } catch (StatusRuntimeException e) {
-                if (!CallProblem.neverSent(e)) {
-                    failure = failed(e, adviceIfUnknown);
-                    if (!isFromWrongServer(e)
-                            && !repeatedAfter.contains(e.getStatus().getCode())) {
-                        throw failure;
-                    }
-                }
-                unreachable.add(CallProblem.unreachable(endpoints.get(current), e));
-                current = (current + 1) % endpoints.size();
-            }
-        }
-        throw failure == null ? ClientException.unreachable(unreachable) : failure;
-    }
-
-    /** These rejections precede any effect, so each request can go to the next endpoint. */
-    private static boolean isFromWrongServer(StatusRuntimeException e) {
-        String text = e.getStatus().getDescription();
-        return ServerError.NOT_FOR_LEARNERS.text().equals(text)
-                || ServerError.REBUILDING.text().equals(text);
-    }
-
-    private Channel channel() {
-        Channel channel = channels[current];
-        if (channel == null) {
-            channel = endpoints.get(current).channel();
-            channels[current] = channel;
-        }
-        return channel;
-    }
-
-    private ClientException failed(StatusRuntimeException e, String adviceIfUnknown) {
-        Status.Code code = e.getStatus().getCode();
-        String text = code == Status.Code.DEADLINE_EXCEEDED
-                ? endpoints.get(current) + " did not answer in time (--timeout)"
-                : CallProblem.message(endpoints.get(current), e);
-        boolean unknown = (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED)
-                && !text.equals(ServerError.NO_LEADER.text())
-                && !isFromWrongServer(e);
-        return new ClientException(
-                ClientException.Kind.FAILED, text + " (" + code + ")" + (unknown ? adviceIfUnknown : ""));
+        Retry retry = adviceIfUnknown.equals(REPEATABLE) ? Retry.IF_UNAVAILABLE : Retry.never(adviceIfUnknown);
+        return loop.first(retry, endpoint -> action.apply(endpoint.channel()));
     }
 }

@@ -47,7 +47,9 @@ public final class ErrorAdvice {
             Map.entry(KvError.ROOT_USER_MISSING.text(), "Add the user with 'jangada user add root'."),
             Map.entry(
                     ServerError.NO_LEADER.text(),
-                    "A majority of the voters must run and reach each other. Check them with 'jangada status'."));
+                    "A majority of the voters must run and reach each other. Check them with 'jangada status'."),
+            Map.entry(ServerError.NOT_LEADER.text(), "Name the leader, or all members, with --endpoints."),
+            Map.entry(ServerError.NOT_FOR_LEARNERS.text(), "Name a voter with --endpoints."));
 
     private ErrorAdvice() {}
 

@@ -10,9 +10,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.jangada.server.client.CallProblem;
+import io.jangada.cli.client.EndpointLoop.Retry;
 import io.jangada.server.client.ServerEndpoint;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +19,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Receives responses for an unlimited time. If a server fails or has no leader, the client calls the next one. Not
@@ -33,13 +31,13 @@ public final class StreamClient {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final List<ServerEndpoint> endpoints;
+    private final EndpointLoop endpoints;
     private final Consumer<String> notices;
-    private int current;
+    private boolean answered;
 
     /** @param notices receives a message for the user when a connection is lost */
     public StreamClient(List<ServerEndpoint> endpoints, Consumer<String> notices) {
-        this.endpoints = List.copyOf(endpoints);
+        this.endpoints = new EndpointLoop(endpoints);
         this.notices = notices;
     }
 
@@ -50,38 +48,44 @@ public final class StreamClient {
      * @throws ClientException if no server can be reached before the first response, or if a server rejects the request
      */
     public <Q, R> void receive(MethodDescriptor<Q, R> method, Supplier<Q> request, Predicate<R> receiver) {
-        boolean answered = false;
-        List<String> unreachable = new ArrayList<>();
-        for (int tried = 1; ; tried++) {
-            ServerEndpoint endpoint = endpoints.get(current);
-            Responses<Q, R> responses = new Responses<>(endpoint, method);
-            StatusRuntimeException failure = responses.pass(request.get(), receiver);
-            if (failure == null) {
-                return;
-            }
-            boolean neverSent = CallProblem.neverSent(failure);
-            Status.Code code = failure.getStatus().getCode();
-            String problem = CallProblem.message(endpoint, failure) + " (" + code + ")";
-            if (!neverSent && code != Status.Code.UNAVAILABLE) {
-                throw new ClientException(ClientException.Kind.FAILED, problem);
-            }
-            if (responses.received) {
+        answered = false;
+        ServerEndpoint unused = endpoints.first(
+                Retry.IF_UNAVAILABLE, endpoint -> pass(endpoint, method, request.get(), receiver), this::pause);
+    }
+
+    /** Returns the endpoint when the receiver has ended the call. */
+    private <Q, R> ServerEndpoint pass(
+            ServerEndpoint endpoint, MethodDescriptor<Q, R> method, Q request, Predicate<R> receiver) {
+        ClientCall<Q, R> call = channel(endpoint).newCall(method, CallOptions.DEFAULT);
+        boolean received = false;
+        try {
+            Iterator<R> responses = ClientCalls.blockingServerStreamingCall(call, request);
+            while (responses.hasNext()) {
+                received = true;
                 answered = true;
-                notices.accept(problem + "; continuing as soon as a server answers");
-            }
-            if (neverSent) {
-                unreachable.add(CallProblem.unreachable(endpoint, failure));
-            }
-            current = (current + 1) % endpoints.size();
-            if (tried % endpoints.size() == 0) {
-                if (!answered) {
-                    throw unreachable.size() == endpoints.size()
-                            ? ClientException.unreachable(unreachable)
-                            : new ClientException(ClientException.Kind.FAILED, problem);
+                if (!receiver.test(responses.next())) {
+                    return endpoint;
                 }
-                LockSupport.parkNanos(this, RETRY_NANOS);
             }
+            throw Status.UNAVAILABLE
+                    .withDescription("the server has ended the call")
+                    .asRuntimeException();
+        } catch (StatusRuntimeException e) {
+            if (received && e.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+                notices.accept(EndpointLoop.describe(endpoint, e) + "; continuing as soon as a server answers");
+            }
+            throw e;
+        } finally {
+            call.cancel("the client needs no more responses", null);
         }
+    }
+
+    /** Returns whether to try all endpoints again, after a pause. */
+    private boolean pause() {
+        if (answered) {
+            LockSupport.parkNanos(this, RETRY_NANOS);
+        }
+        return answered;
     }
 
     private static Channel channel(ServerEndpoint endpoint) {
@@ -89,47 +93,5 @@ public final class StreamClient {
         Metadata metadata = new Metadata();
         metadata.put(HAS_LEADER, "true");
         return ClientInterceptors.intercept(endpoint.unlimited(), MetadataUtils.newAttachHeadersInterceptor(metadata));
-    }
-
-    /** The responses of one call. */
-    private static final class Responses<Q, R> {
-        private final ServerEndpoint endpoint;
-        private final MethodDescriptor<Q, R> method;
-        private boolean received;
-
-        Responses(ServerEndpoint endpoint, MethodDescriptor<Q, R> method) {
-            this.endpoint = endpoint;
-            this.method = method;
-        }
-
-        /** Returns why the call ended, or null if the receiver ended it. */
-        @Nullable
-        StatusRuntimeException pass(Q request, Predicate<R> receiver) {
-            try {
-                return pass(channel(endpoint).newCall(method, CallOptions.DEFAULT), request, receiver);
-            } catch (StatusRuntimeException e) {
-                // The host is unknown.
-                return e;
-            }
-        }
-
-        private @Nullable StatusRuntimeException pass(ClientCall<Q, R> call, Q request, Predicate<R> receiver) {
-            try {
-                Iterator<R> responses = ClientCalls.blockingServerStreamingCall(call, request);
-                while (responses.hasNext()) {
-                    received = true;
-                    if (!receiver.test(responses.next())) {
-                        return null;
-                    }
-                }
-                return Status.UNAVAILABLE
-                        .withDescription("the server has ended the call")
-                        .asRuntimeException();
-            } catch (StatusRuntimeException e) {
-                return e;
-            } finally {
-                call.cancel("the client needs no more responses", null);
-            }
-        }
     }
 }

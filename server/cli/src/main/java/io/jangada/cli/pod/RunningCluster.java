@@ -1,6 +1,10 @@
 package io.jangada.cli.pod;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.cli.client.ClientException;
+import io.jangada.cli.client.EndpointLoop;
+import io.jangada.cli.client.EndpointLoop.Retry;
 import io.jangada.etcd.admin.AdminGrpc;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.admin.ChangeResponse;
@@ -8,11 +12,10 @@ import io.jangada.etcd.rpc.ClusterGrpc;
 import io.jangada.etcd.rpc.Member;
 import io.jangada.etcd.rpc.MemberListRequest;
 import io.jangada.etcd.rpc.MemberListResponse;
-import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.EndpointConnection;
 import io.jangada.server.client.ServerEndpoint;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -41,15 +44,12 @@ final class RunningCluster implements AutoCloseable {
 
     /** Connects to the first endpoint that lists the members. */
     static RunningCluster at(List<ServerEndpoint> endpoints) throws IOException {
-        List<String> problems = new ArrayList<>();
-        for (ServerEndpoint endpoint : endpoints) {
-            try {
-                return new RunningCluster(endpoint);
-            } catch (StatusRuntimeException e) {
-                problems.add(endpoint + ": " + describe(endpoint, e));
-            }
+        try {
+            return new EndpointLoop(endpoints)
+                    .first(new Retry(EnumSet.allOf(Status.Code.class), ""), RunningCluster::new);
+        } catch (ClientException e) {
+            throw new IOException("no cluster with a majority answers (" + e.problem() + ")", e);
         }
-        throw new IOException("no cluster with a majority answers (" + String.join("; ", problems) + ")");
     }
 
     long id() {
@@ -84,12 +84,8 @@ final class RunningCluster implements AutoCloseable {
                     .withDeadlineAfter(endpoint.timeout().toMillis(), TimeUnit.MILLISECONDS)
                     .change(request.build());
         } catch (StatusRuntimeException e) {
-            throw new IOException("cannot " + action + ": " + describe(endpoint, e), e);
+            throw new IOException("cannot " + action + ": " + EndpointLoop.describe(endpoint, e), e);
         }
-    }
-
-    private static String describe(ServerEndpoint endpoint, StatusRuntimeException e) {
-        return CallProblem.neverSent(e) ? CallProblem.unreachable(e) : CallProblem.message(endpoint, e);
     }
 
     @Override
