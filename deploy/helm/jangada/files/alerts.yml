@@ -171,6 +171,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a certificate for {{ $labels.connections }} that expires within two weeks."
           remedy: docs/server/alerts.md#jangadacertificateexpires
+      - alert: JangadaSettingsDiffer
+        expr: |
+          jangada_different_settings{job=~".*jangada.*"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports that the members differ in settings that they must share."
+          remedy: docs/server/alerts.md#jangadasettingsdiffer
       - alert: JangadaBackupLate
         expr: |
           jangada_backup_lag_seconds{job=~".*jangada.*"} > 6 * jangada_backup_interval_seconds

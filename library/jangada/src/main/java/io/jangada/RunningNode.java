@@ -8,9 +8,11 @@ import io.jangada.api.NodeEvent;
 import io.jangada.api.Observation;
 import io.jangada.api.Protection;
 import io.jangada.api.internal.GroupErrors;
+import io.jangada.api.internal.MemberReports;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.LocalNode;
 import java.io.IOException;
@@ -18,14 +20,16 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** A node that owns its storage and transport, and closes them. */
-final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R> {
+final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>, MemberReports {
     private final LocalNode<R> node;
     private final MemberAddresses addresses;
     private final Protection protection;
@@ -62,6 +66,16 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     public CompletableFuture<MembershipAt> changeMembership(MembershipChange change, Duration timeout) {
         GroupErrors.run(group().orElse(null), () -> addresses.check(requireNonNull(change, "change")));
         return node.changeMembership(change, timeout);
+    }
+
+    @Override
+    public void reportWith(Supplier<byte[]> source) {
+        node.reportWith(source);
+    }
+
+    @Override
+    public CompletableFuture<Map<NodeId, byte[]>> collectReports(Duration limit) {
+        return node.collectReports(limit);
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.node.compare.ReplicaChecks;
+import io.jangada.node.compare.ReportSurvey;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.leadership.LeaderExit;
 import io.jangada.node.life.Standing;
@@ -100,6 +101,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final Supplier<ReleaseSurvey> releases;
     private final GroupTime time;
     private final Supplier<OriginSurvey> origins;
+    private final Supplier<ReportSurvey> reports;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeWiring<R> parts) {
@@ -116,6 +118,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.releases = parts.releases;
         this.time = parts.time;
         this.origins = parts.origins;
+        this.reports = parts.memberReports;
         this.callbacks = parts.workers.callbacks();
         this.exit = new LeaderExit(this, clock);
         this.standing = parts.standing;
@@ -374,6 +377,23 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     public CompletableFuture<Boolean> beganWith(long origin) {
         return checks.afterRead(
                 Long.MAX_VALUE, writer::read, (future, turn) -> origins.get().request(origin, future, turn));
+    }
+
+    /** Sets the source of the reports that other members collect. It runs on a callback thread, and must not block. */
+    public void reportWith(Supplier<byte[]> source) {
+        inbox.run(turn -> reports.get().reportWith(source));
+    }
+
+    /** Returns a report that each other member has made after this call. Omits those that are silent for the limit. */
+    public CompletableFuture<Map<NodeId, byte[]>> collectReports(Duration limit) {
+        long deadlineNanos = deadlineNanos(requirePositive(limit));
+        RequestFuture<Map<NodeId, byte[]>> future = writer.operationFuture();
+        inbox.run(turn -> reports.get().request(deadlineNanos, future, turn));
+        // The loop may have failed its last requests already.
+        if (isStopped()) {
+            future.fail(RequestErrors.closed());
+        }
+        return future;
     }
 
     @Override

@@ -39,6 +39,7 @@ import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.node.compare.ReplicaChecks;
+import io.jangada.node.compare.ReportSurvey;
 import io.jangada.node.compare.VersionSurvey;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.duty.Duties;
@@ -99,6 +100,7 @@ final class NodeWiring<R extends @Nullable Object> {
     final DutySlot<ReleaseSurvey> releases;
     final GroupTime time;
     final DutySlot<OriginSurvey> origins;
+    final DutySlot<ReportSurvey> memberReports;
     final NodeLoop<R> loop;
     final NodeLifecycle<R> lifecycle;
     final InboxWriter<R> writer;
@@ -130,6 +132,7 @@ final class NodeWiring<R extends @Nullable Object> {
                         .receiving(Notice.TableDigest.class, Effects.ReadChunk.class, SnapshotMeta.class),
                 versions.receiving(VERSION_QUERY, VERSION),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
+                memberReports.receiving(Notice.ReportQuery.class, Notice.Report.class),
                 always(new ClockSurvey(time, workers.clock(), firstId)).receiving(CLOCK_QUERY, CLOCK),
                 when(applier.sessions()::needsUpgrade, () -> new SessionUpgrade(applier, releases)),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))
@@ -188,6 +191,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 new InstanceDriver(standing, survey, checks.verdict(), budget, applier::appliedIndex, inbox, firstId);
         this.restores = onUse(() -> new Restores(applier, inbox));
         this.origins = onUse(() -> new OriginSurvey(workers.marks().atStart()));
+        this.memberReports = onUse(() -> new ReportSurvey(inbox, workers.callbacks(), firstId));
         this.time = new GroupTime(clock, inbox);
         this.jobs = new LeaderJobs<>(standing.status(), workers.callbacks());
 

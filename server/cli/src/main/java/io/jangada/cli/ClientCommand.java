@@ -155,11 +155,6 @@ abstract class ClientCommand implements Callable<Integer> {
         return new AdminClient(endpoints());
     }
 
-    /** Returns whether this client presents a certificate to the servers. */
-    final boolean hasCertificate() {
-        return tls.hasCertificate();
-    }
-
     final boolean isJson() {
         return format == OutputFormat.JSON;
     }

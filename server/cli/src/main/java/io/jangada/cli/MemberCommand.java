@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Lists and changes the members of a running cluster.",
             "%nTo replace a server, use 'member replace', or: add the new member with 'member add', start it with the"
-                    + " printed command, wait until 'member list' shows it as a voter, and remove the old one with"
+                    + " printed settings, wait until 'member list' shows it as a voter, and remove the old one with"
                     + " 'member remove'.%n"
         })
 final class MemberCommand extends CommandGroup {
@@ -71,7 +71,7 @@ final class MemberCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Adds a member and prints the command that starts it.",
+                "Adds a member and prints its configuration.",
                 "%nThe new member becomes a voter when it has caught up. With --learner, it remains a learner.%n"
             })
     static final class MemberAddCommand extends ClientCommand {
@@ -91,11 +91,10 @@ final class MemberCommand extends CommandGroup {
                     .build();
             ChangeResponse response = adminClient().change(request);
             if (isJson()) {
-                out().println(MemberJson.change(response));
+                out().println(MemberJson.change(response, NewMemberConfig.lines(request, response, List.of())));
             } else {
                 String role = learner ? "it is a learner until you promote it" : "it votes when it has caught up";
-                NewMemberOptions.report(request, response, role, hasCertificate(), List.of())
-                        .forEach(out()::println);
+                NewMemberOptions.report(request, response, role, List.of()).forEach(out()::println);
             }
             return ExitCode.OK;
         }
@@ -124,20 +123,19 @@ final class MemberCommand extends CommandGroup {
                     .setId(replaced.getId())
                     .build();
             ChangeResponse response = admin.change(request);
+            boolean removed = response.getMembership().getMembersList().stream()
+                    .noneMatch(member -> member.getId() == replaced.getId());
+            List<String> freedUrls = removed ? replaced.getClientUrlsList() : List.of();
             if (isJson()) {
-                out().println(MemberJson.change(response));
+                out().println(MemberJson.change(response, NewMemberConfig.lines(request, response, freedUrls)));
             } else {
-                boolean removed = response.getMembership().getMembersList().stream()
-                        .noneMatch(member -> member.getId() == replaced.getId());
                 if (removed) {
                     out().println("The previous member " + AdminClient.nameOf(replaced)
                             + " has been removed, because the new one has its peer URL.");
                 }
                 String role = (removed ? "it votes" : "it replaces " + AdminClient.nameOf(replaced))
                         + " when it has caught up";
-                List<String> freedUrls = removed ? replaced.getClientUrlsList() : List.of();
-                NewMemberOptions.report(request, response, role, hasCertificate(), freedUrls)
-                        .forEach(out()::println);
+                NewMemberOptions.report(request, response, role, freedUrls).forEach(out()::println);
             }
             return ExitCode.OK;
         }
@@ -202,7 +200,7 @@ final class MemberCommand extends CommandGroup {
                     .setForce(force)
                     .build());
             if (isJson()) {
-                out().println(MemberJson.change(response));
+                out().println(MemberJson.change(response, List.of()));
             } else {
                 out().println("Member " + AdminClient.nameOf(changed) + " (" + Long.toHexString(changed.getId()) + ") "
                         + result + ".");

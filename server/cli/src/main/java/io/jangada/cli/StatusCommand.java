@@ -1,92 +1,121 @@
 package io.jangada.cli;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.jangada.cli.client.ClientException;
+import io.jangada.cli.client.AdminClient;
+import io.jangada.cli.client.ClusterReports;
 import io.jangada.cli.output.JsonOutput;
 import io.jangada.cli.output.StatusTable;
-import io.jangada.etcd.admin.StateRequest;
+import io.jangada.etcd.admin.MemberReport;
+import io.jangada.etcd.admin.MemberState;
 import io.jangada.etcd.admin.StateResponse;
-import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.etcd.rpc.StatusResponse;
-import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.config.HttpUrl;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/** {@code jangada status}: prints the state of each endpoint. */
+/** {@code jangada status}: prints the state of each member, and judges the cluster. */
 @Command(
         name = "status",
-        description = "Prints the state of each endpoint and the progress of the followers.",
+        description = "Prints the state of all members and the progress of the followers. One endpoint is enough.",
         exitCodeList = {
-            "0:every endpoint answered and reports no problem",
-            "1:an endpoint did not answer or reports a problem, such as a missing leader",
+            "0:every endpoint and voter answered, no member has a problem, and their shared settings are equal",
+            "1:an endpoint or voter is silent, a member has a problem, or the shared settings differ",
             "2:the command line is wrong",
             "3:no server can be reached"
         })
 final class StatusCommand extends ClientCommand {
+    @Option(names = "--ignore-settings", description = "Succeed although settings differ, during a rolling change.")
+    private boolean ignoreSettings;
+
+    private final Map<String, StatusResponse> answers = new LinkedHashMap<>();
+    private final Map<String, StateResponse> states = new LinkedHashMap<>();
+    private final Map<String, String> problems = new LinkedHashMap<>();
 
     @Override
     public Integer call() {
-        Map<String, StatusResponse> answers = new LinkedHashMap<>();
-        Map<String, StateResponse> states = new LinkedHashMap<>();
-        Map<String, String> problems = new LinkedHashMap<>();
-        List<String> unreachable = new ArrayList<>();
         List<ServerEndpoint> endpoints = endpoints();
-        for (ServerEndpoint endpoint : endpoints) {
-            String address = endpoint.toString();
-            try {
-                answers.put(address, endpoint.maintenance().status(StatusRequest.getDefaultInstance()));
-                states.put(address, endpoint.admin().state(StateRequest.getDefaultInstance()));
-            } catch (StatusRuntimeException e) {
-                if (answers.containsKey(address) && e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                    // Another server with the etcd API, such as etcd: it has a status, but no state.
-                    continue;
-                }
-                if (CallProblem.neverSent(e)) {
-                    unreachable.add(CallProblem.unreachable(endpoint, e));
-                }
-                problems.put(
-                        address,
-                        CallProblem.neverSent(e)
-                                ? CallProblem.unreachable(e)
-                                : CallProblem.message(endpoint, e) + " ("
-                                        + e.getStatus().getCode() + ")");
-            }
-        }
-        if (answers.isEmpty() && unreachable.size() == endpoints.size()) {
-            throw ClientException.unreachable(unreachable);
-        }
+        ClusterReports reports = ClusterReports.of(endpoints);
+        reports.named().answers().forEach(this::add);
+        problems.putAll(reports.named().problems());
         if (isJson()) {
             out().println(JsonOutput.statuses(answers, states));
-            problems.forEach((address, problem) -> err().println(address + ": " + problem));
-        } else {
-            List<String> addresses =
-                    endpoints.stream().map(ServerEndpoint::toString).toList();
-            StatusTable.endpoints(addresses, answers, states, problems).lines().forEach(out()::println);
-            StateResponse any = states.values().stream().findFirst().orElse(StateResponse.getDefaultInstance());
-            StatusTable.alarms(answers.values(), any).forEach(out()::println);
-            StatusTable.archive(states.values()).forEach(out()::println);
-            states.values().stream()
-                    .filter(state -> state.getLeader() == state.getHeader().getMemberId())
-                    .forEach(state -> StatusTable.followers(state).forEach(out()::println));
-            states.values().stream()
-                    .findFirst()
-                    .map(StatusCommand::openToOthers)
-                    .filter(urls -> !urls.isEmpty())
-                    .ifPresent(urls -> out().println("without TLS for other machines: " + urls));
         }
-        boolean healthy = problems.isEmpty()
+        List<String> rows = new ArrayList<>();
+        endpoints.forEach(endpoint -> rows.add(endpoint.toString()));
+        reports.others().forEach((name, report) -> {
+            rows.add("(" + name + ")");
+            add("(" + name + ")", report);
+        });
+        for (MemberState member : reports.silent()) {
+            String row = "(" + AdminClient.nameOf(member) + ")";
+            rows.add(row);
+            problems.put(row, "this " + (votes(member) ? "voter" : "learner") + " is silent. Check that it runs");
+        }
+        List<String> differences = states.values().stream()
+                .max(Comparator.comparingLong(state -> state.getMembership().getIndex()))
+                .<List<String>>map(StateResponse::getDifferentSettingsList)
+                .orElse(List.of());
+        if (isJson()) {
+            printProblems(differences);
+        } else {
+            printTables(rows, differences);
+        }
+        boolean healthy = reports.named().problems().isEmpty()
+                && reports.silent().stream().noneMatch(StatusCommand::votes)
+                && (ignoreSettings || differences.isEmpty())
                 && states.values().stream().noneMatch(state -> StatusTable.hasProblem(state.getArchive()))
                 && answers.values().stream().allMatch(answer -> answer.getErrorsCount() == 0);
         return healthy ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private void add(String row, MemberReport report) {
+        answers.put(row, report.getStatus());
+        if (report.hasState()) {
+            states.put(row, report.getState());
+        }
+    }
+
+    private static boolean votes(MemberState member) {
+        return member.getVoter() || member.getOutgoing();
+    }
+
+    private void printProblems(List<String> differences) {
+        problems.forEach((row, problem) -> err().println(row + ": " + problem));
+        answers.forEach((row, answer) -> answer.getErrorsList().forEach(error -> err().println(row + ": " + error)));
+        states.forEach((row, state) -> {
+            if (StatusTable.hasProblem(state.getArchive())) {
+                err().println(row + ": the continuous backup is late or fails. "
+                        + state.getArchive().getProblem());
+            }
+        });
+        differences.forEach(err()::println);
+    }
+
+    private void printTables(List<String> rows, List<String> differences) {
+        StatusTable.endpoints(rows, answers, states, problems).lines().forEach(out()::println);
+        StateResponse any = states.values().stream().findFirst().orElse(StateResponse.getDefaultInstance());
+        StatusTable.alarms(answers.values(), any).forEach(out()::println);
+        StatusTable.archive(states.values()).forEach(out()::println);
+        states.values().stream()
+                .filter(state -> state.getLeader() == state.getHeader().getMemberId())
+                .forEach(state -> StatusTable.followers(state).forEach(out()::println));
+        if (!differences.isEmpty()) {
+            out().println("");
+            differences.forEach(out()::println);
+            out().println("Give all members the same settings. 'jangada server --check' prints those of one.");
+        }
+        String open = openToOthers(any);
+        if (!open.isEmpty()) {
+            out().println("without TLS for other machines: " + open);
+        }
     }
 
     private static String openToOthers(StateResponse state) {

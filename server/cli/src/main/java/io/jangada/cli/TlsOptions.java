@@ -35,10 +35,6 @@ final class TlsOptions {
     @Option(names = "--insecure-skip-tls-verify", description = "Accept all certificates of servers, for tests.")
     private boolean unverified;
 
-    boolean hasCertificate() {
-        return certificates != null;
-    }
-
     /** Returns the certificates for these endpoints, or null if they are used without TLS. */
     @Nullable
     ServerTrust trust(List<String> endpoints) {

@@ -71,10 +71,19 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until each server knows the client URLs of all. A server announces them after it is ready. */
+    /** Starts one more server from a file, and waits until it is ready. */
+    void start(Path file, Map<Setting, String> flags) throws InterruptedException {
+        Settings settings = new Settings();
+        flags.forEach((setting, value) -> settings.put(setting, value, "test"));
+        CountDownLatch starting = new CountDownLatch(1);
+        servers.add(JangadaServer.start(ConfigReader.read(file, settings, Map.of()), new Ready(starting)));
+        assertThat(starting.await(60, TimeUnit.SECONDS)).as("ready").isTrue();
+    }
+
+    /** Waits until each of the first servers knows the client URLs of all, which they announce when ready. */
     void awaitClientUrls() {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        for (int i = 0; i < servers.size(); i++) {
+        for (int i = 0; i < ports.size() / 2; i++) {
             ServerEndpoint server = ServerEndpoint.parse(endpoint(i), Duration.ofMinutes(1));
             while (server.cluster().memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
                     .anyMatch(member -> member.getClientURLsCount() == 0)) {

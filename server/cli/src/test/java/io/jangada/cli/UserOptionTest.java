@@ -64,6 +64,10 @@ class UserOptionTest {
             terminal.succeeds("defrag", "--cluster", "--endpoints=" + cluster.endpoint(0), root);
             assertThat(terminal.out.toString().lines().filter(line -> line.startsWith("Finished defragmenting")))
                     .hasSize(3);
+            cluster.stop(2);
+            assertThat(terminal.run("status", "--endpoints=" + cluster.endpoint(0), root))
+                    .isEqualTo(ExitCode.FAILED);
+            assertThat(terminal.out.toString()).containsPattern("\\(n3\\) .* this voter is silent");
         }
     }
 }

@@ -5,9 +5,10 @@ import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.write.ArchiveSettings;
 import io.jangada.backup.write.ArchivingMember;
 import io.jangada.backup.write.FirstUse;
+import io.jangada.core.RaftStatus;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Alarm;
-import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Connects a member to its archive. */
-record ArchiveWork(RaftNode<?> node, KeyValueStore store, Identity identity) implements ArchivingMember {
+record ArchiveWork(RaftNode<?> node, KeyValueStore store, ClusterView view) implements ArchivingMember {
     private static final long BARRIER_SECONDS = 30;
 
     /** Checks the archive at the first start. A member with data starts whatever state the archive is in. */
@@ -38,8 +39,11 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, Identity identity) imp
         // The state of a corrupt member must not become the base of restores.
         boolean corrupt = store.alarms().stream()
                 .anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT
-                        && alarm.member() == identity.self().value());
-        return Facts.of(identity.cluster().value(), node.status().raft(), !corrupt);
+                        && alarm.member() == view.self().value());
+        RaftStatus raft = node.status().raft();
+        boolean keeps = !corrupt && view.settings().archiveKeeper(raft.leader()).equals(view.self());
+        Facts facts = Facts.of(view.cluster().value(), raft, keeps);
+        return keeps && !raft.leader().equals(view.self()) ? facts.asDeputy() : facts;
     }
 
     @Override

@@ -100,6 +100,16 @@ public final class JangadaServer implements AutoCloseable {
         return new JangadaServer(config, events, new DataOnDisk(config)).start(null);
     }
 
+    /**
+     * Checks the certificates and keys of a configuration. Opens no port, and changes no file.
+     *
+     * @throws StartException if a server could not use them
+     */
+    public static void checkFiles(ServerConfig config) {
+        checkTls(config);
+        Tokens unused = tokens(config, ClientBudget.ofThisMachine());
+    }
+
     /** Starts a server as {@link #start(ServerConfig, ServerEvents)} does, but inside another program. */
     public static JangadaServer startEmbedded(ServerConfig config, Embedding embedding, ServerEvents events) {
         if (config.listenClientUrls().get(0).port() != 0) {
@@ -328,7 +338,7 @@ public final class JangadaServer implements AutoCloseable {
                 readPool,
                 new AccessControl(
                         store,
-                        tokens(),
+                        tokens(config, budget),
                         config.security().clients().identifiesUsers(),
                         config.security().strictAuth()),
                 config.limits(),
@@ -336,20 +346,21 @@ public final class JangadaServer implements AutoCloseable {
                 config.timing(),
                 data.restoredAt(),
                 config.storage().retained(),
-                startArchive(started, identity));
+                startArchive(started, clusterView),
+                config.given());
     }
 
-    private @Nullable ArchiveThreads startArchive(NodeFactory.Started started, Identity identity) throws IOException {
+    private @Nullable ArchiveThreads startArchive(NodeFactory.Started started, ClusterView view) throws IOException {
         if (config.archive() == null || started.recording() == null) {
             return null;
         }
         ArchiveThreads writer = new ArchiveThreads(
-                config.archive(), started.recording(), new ArchiveWork(started.node(), started.store(), identity));
+                config.archive(), started.recording(), new ArchiveWork(started.node(), started.store(), view));
         opened("archive", writer);
         return writer;
     }
 
-    private Tokens tokens() {
+    private static Tokens tokens(ServerConfig config, ClientBudget budget) {
         try {
             return Tokens.of(config.security().tokens(), budget);
         } catch (IllegalArgumentException e) {

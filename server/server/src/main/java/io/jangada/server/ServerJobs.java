@@ -6,6 +6,7 @@ import io.jangada.server.auth.TokenUpkeep;
 import io.jangada.server.cluster.AlarmUpkeep;
 import io.jangada.server.cluster.AutoCompaction;
 import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DiskSpaceReclaimer;
 import io.jangada.server.cluster.DivergenceCheck;
 import io.jangada.server.cluster.IndexQuota;
@@ -13,8 +14,10 @@ import io.jangada.server.cluster.LeaseExpiry;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberAnnouncement;
 import io.jangada.server.cluster.MovedMembers;
+import io.jangada.server.config.HistoryLimit;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.SharedValues;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -33,15 +36,19 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
      */
     public void begin(List<HttpUrl> clientUrls, Runnable endStreams, Runnable ready) {
         ClusterRequests<KvResponse> requests = backend.requests();
-        MemberAddress address = new MemberAddress(
+        ClusterView view = backend.clusterView();
+        SharedValues shared = SharedValues.of(config);
+        Supplier<MemberAddress> address = () -> new MemberAddress(
                 config.name(),
                 List.of(config.advertisePeerUrl()),
                 clientUrls,
                 MemberAddress.OWN_LEVEL,
-                IndexQuota.announcement());
+                IndexQuota.announcement(),
+                shared.withCurrentFiles(config).text());
+        Supplier<HistoryLimit> history = () -> view.settings().history(view.self(), config.history());
         DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(backend.node(), backend.store());
         LeaseExpiry.begin(backend, timers.get());
-        new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), config.history()).begin();
+        new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), history).begin();
         new TokenUpkeep(backend.access().tokens(), requests, timers.get()).begin();
         backend.rebuild().begin(timers.get()).thenRun(() -> {
             new DivergenceCheck(backend, timers.get(), backend.readPool().wholeStore())

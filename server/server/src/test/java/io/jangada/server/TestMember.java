@@ -29,6 +29,7 @@ import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -74,7 +75,8 @@ public final class TestMember implements AutoCloseable {
                 Timing.DEFAULT,
                 Instant.EPOCH,
                 2,
-                null);
+                null,
+                Map.of());
         backend.rebuild().caughtUp(0);
     }
 

@@ -47,6 +47,8 @@ public sealed interface Notice {
             new Id(-13, TableDigest.class, in -> new TableDigest(in.number(), in.number())),
             new Id(-14, OriginQuery.class, in -> new OriginQuery(in.number())),
             new Id(-15, Origin.class, in -> new Origin(in.number(), in.number() != 0)),
+            new Id(-16, ReportQuery.class, in -> new ReportQuery(in.number())),
+            new Id(-17, Report.class, in -> new Report(in.number(), in.sized())),
         };
 
         public static Id of(Class<?> type) {
@@ -218,6 +220,42 @@ public sealed interface Notice {
         @Override
         public byte[] bytes() {
             return NoticeBytes.of(origin, isOwn ? 1 : 0);
+        }
+    }
+
+    /** Asks a member for its {@link Report}. Release 0.7.0 does not answer. */
+    record ReportQuery(long round) implements Notice {
+
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.of(round);
+        }
+    }
+
+    /** The state of a member, in the format of its program. */
+    final class Report implements Notice {
+        private final long round;
+        private final byte[] content;
+
+        /** Do not modify the array after this call. */
+        public Report(long round, byte[] content) {
+            this.round = round;
+            this.content = content;
+        }
+
+        public long round() {
+            return round;
+        }
+
+        public byte[] content() {
+            return content;
+        }
+
+        @Override
+        public byte[] bytes() {
+            NoticeBytes out = NoticeBytes.withRoom(Integer.BYTES + content.length, round);
+            out.putSized(content);
+            return out.array();
         }
     }
 

@@ -48,6 +48,8 @@ class NoticesTest {
         check(new Notice.TableDigest(5, 8), -13, "", 5, 8);
         check(new Notice.OriginQuery(5), -14, "", 5);
         check(new Notice.Origin(5, true), -15, "", 5, 1);
+        check(new Notice.ReportQuery(5), -16, "", 5);
+        check(new Notice.Report(5, new byte[] {-1}), -17, "00000001ff", 5);
     }
 
     @Test

@@ -38,6 +38,11 @@ public interface ArchivingMember {
                     !raft.leader().equals(NodeId.NONE),
                     members.members().size() == 1);
         }
+
+        /** Returns the facts of a follower that does the work of the leader. It leads no term. */
+        public Facts asDeputy() {
+            return new Facts(cluster, identity, incarnations, 0, true, hasLeader, isAlone);
+        }
     }
 
     Facts facts();

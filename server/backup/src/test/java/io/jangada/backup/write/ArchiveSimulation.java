@@ -72,6 +72,9 @@ final class ArchiveSimulation implements Clock {
     final boolean requiresKey;
     final Duration retention;
 
+    /** True if a follower does the work of the leader, as it does if the leader has other settings. */
+    final boolean hasDeputies;
+
     SimulatedCluster cluster;
     boolean gapAlert;
 
@@ -83,6 +86,7 @@ final class ArchiveSimulation implements Clock {
 
     ArchiveSimulation(long seed, Fixture fixture) {
         this.chance = new SimRandom(seed);
+        this.hasDeputies = seed % 5 == 2;
         this.fixture = fixture;
         for (int count = 1 + chance.below(5); count > 0; count--) {
             troubles.add(chance.pick(List.of(Trouble.values())));

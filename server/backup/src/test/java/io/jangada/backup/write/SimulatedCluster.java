@@ -112,7 +112,9 @@ final class SimulatedCluster {
     }
 
     Optional<SimulatedMember> leader() {
-        return running().stream().filter(member -> member.facts().leads()).findFirst();
+        return running().stream()
+                .filter(member -> member.node.status().raft().leads())
+                .findFirst();
     }
 
     void start() throws IOException {

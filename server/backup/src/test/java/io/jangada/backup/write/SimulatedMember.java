@@ -10,6 +10,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.backup.store.ArchiveException;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
@@ -139,7 +140,12 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
 
     @Override
     public Facts facts() {
-        return Facts.of(cluster.id, node.status().raft(), true);
+        RaftStatus raft = node.status().raft();
+        if (!world.hasDeputies || raft.leader().isNone()) {
+            return Facts.of(cluster.id, raft, true);
+        }
+        Facts own = Facts.of(cluster.id, raft, false);
+        return host.number == raft.leader().value() % cluster.hosts.size() + 1 ? own.asDeputy() : own;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.jangada.etcd.admin.Progress;
 import io.jangada.etcd.admin.StateResponse;
 import io.jangada.etcd.admin.TransferResponse;
 import java.io.IOException;
+import java.util.List;
 
 /** Members and their state as JSON. Names are those of etcdctl where it has the same value; IDs are unsigned. */
 public final class MemberJson {
@@ -36,11 +37,15 @@ public final class MemberJson {
         json.endObject();
     }
 
-    public static String change(ChangeResponse response) {
+    /** @param config the lines of the configuration of a new member; empty after other changes */
+    public static String change(ChangeResponse response, List<String> config) {
         return JsonLine.of(json -> {
             JsonLine.value(json.beginObject().name("header"), response.getHeader());
             json.name("ID").value(JsonLine.unsigned(response.getId()));
             membership(json, response.getMembership());
+            if (!config.isEmpty()) {
+                json.name("config").value(String.join("\n", config) + "\n");
+            }
             json.endObject();
         });
     }

@@ -11,6 +11,7 @@ import io.jangada.etcd.admin.TransferResponse;
 import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.etcd.rpc.StatusResponse;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -75,12 +76,14 @@ class MemberJsonTest {
 
     @Test
     void aChangeHasTheNewMembership() {
-        assertThat(MemberJson.change(ChangeResponse.newBuilder()
-                        .setHeader(HEADER)
-                        .setId(-1)
-                        .setMembership(MEMBERSHIP)
-                        .build()))
-                .isEqualTo("{" + HEADER_JSON + ",\"ID\":18446744073709551615," + MEMBERSHIP_JSON + "}");
+        ChangeResponse response = ChangeResponse.newBuilder()
+                .setHeader(HEADER)
+                .setId(-1)
+                .setMembership(MEMBERSHIP)
+                .build();
+        String start = "{" + HEADER_JSON + ",\"ID\":18446744073709551615," + MEMBERSHIP_JSON;
+        assertThat(MemberJson.change(response, List.of())).isEqualTo(start + "}");
+        assertThat(MemberJson.change(response, List.of("name: n2"))).isEqualTo(start + ",\"config\":\"name: n2\\n\"}");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.DiskStatus;
@@ -7,6 +8,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.ChangeRefusedException;
 import io.jangada.api.error.TransferFailedException;
+import io.jangada.api.internal.MemberReports;
 import io.jangada.backup.write.ArchiveStatus;
 import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.core.RaftStatus;
@@ -47,10 +49,13 @@ import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ProductVersion;
 import io.jangada.server.config.ServerLimits;
+import io.jangada.server.config.Setting;
+import io.jangada.server.config.Settings;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.MembershipErrors;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +68,9 @@ import org.jspecify.annotations.Nullable;
  * advice.
  */
 final class AdminService extends AdminGrpc.AdminImplBase {
+    /** The time after which a member that sends no report counts as silent. */
+    private static final long REPORT_NANOS = 2_000_000_000;
+
     private final RaftNode<?> node;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
@@ -75,6 +83,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final KeyValueStore store;
     private final IndexQuota quota;
     private final @Nullable ArchiveThreads archive;
+    private final Map<Setting, Settings.Given> settings;
 
     AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits, KeyUsage usage) {
         this.node = backend.node();
@@ -87,6 +96,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         this.usage = usage;
         this.store = backend.store();
         this.archive = backend.archive();
+        this.settings = backend.settings();
         this.quota = new IndexQuota(backend);
         this.reads = new StoreReads(backend.readPool());
     }
@@ -94,10 +104,19 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void state(StateRequest request, StreamObserver<StateResponse> observer) {
         UnaryCall<StateResponse> call = UnaryCall.begin("state", observer, limits);
-        reads.sendNow(call, StoreReads.whole(this::state));
+        if (request.getWithReports() && node instanceof MemberReports members) {
+            long limitNanos = Math.max(1, Math.min(REPORT_NANOS, (call.deadlineNanos() - call.nanoTime()) / 2));
+            reads.sendAfterChange(call, members.collectReports(Duration.ofNanos(limitNanos)), reports -> {
+                StateResponse.Builder state = state().toBuilder();
+                reports.values().forEach(report -> state.addReports(ByteString.copyFrom(report)));
+                return state.build();
+            });
+        } else {
+            reads.sendNow(call, StoreReads.whole(this::state));
+        }
     }
 
-    private StateResponse state() {
+    StateResponse state() {
         NodeStatus status = node.status();
         RaftStatus raft = status.raft();
         StateResponse.Builder state = StateResponse.newBuilder();
@@ -117,6 +136,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .setVersion(ProductVersion.CURRENT.number())
                 .setIndexBytes(store.indexBytes())
                 .setIndexLimitBytes(quota.limitBytes())
+                .addAllDifferentSettings(clusterView.settings().differences())
                 .build();
     }
 
@@ -124,7 +144,9 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     public void fullBackup(FullBackupRequest request, StreamObserver<FullBackupResponse> observer) {
         UnaryCall<FullBackupResponse> call = UnaryCall.begin("full backup", observer, limits);
         asRoot.run(call, () -> {
-            if (!node.status().raft().leads()) {
+            NodeId keeper =
+                    clusterView.settings().archiveKeeper(node.status().raft().leader());
+            if (!keeper.equals(clusterView.self())) {
                 throw new ServerException(ServerError.NOT_LEADER);
             }
             if (archive == null) {
@@ -201,9 +223,16 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setHeader(headers.at(0))
                     .setId(subject.value())
                     .setMembership(describe(now))
-                    .setStrictAuth(access.isStrict())
+                    .putAllSettings(adds ? givenSettings() : Map.of())
                     .build());
         });
+    }
+
+    private Map<String, String> givenSettings() {
+        Map<String, String> given = new HashMap<>(Map.of(Setting.NAME.key(), Setting.NAME.defaultText()));
+        settings.forEach((setting, value) -> given.put(setting.key(), value.value()));
+        given.remove(Setting.INITIAL_CLUSTER_TOKEN.key());
+        return given;
     }
 
     private static void requireUsedFields(ChangeRequest request, boolean adds) {

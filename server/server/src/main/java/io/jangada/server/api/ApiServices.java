@@ -3,7 +3,9 @@ package io.jangada.server.api;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthGrpc;
+import io.jangada.api.internal.MemberReports;
 import io.jangada.etcd.admin.AdminGrpc;
+import io.jangada.etcd.admin.MemberReport;
 import io.jangada.etcd.election.ElectionGrpc;
 import io.jangada.etcd.lock.LockGrpc;
 import io.jangada.etcd.rpc.AuthGrpc;
@@ -11,6 +13,7 @@ import io.jangada.etcd.rpc.ClusterGrpc;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.LeaseGrpc;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
+import io.jangada.etcd.rpc.StatusResponse;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.OpenStreams;
@@ -45,6 +48,9 @@ public final class ApiServices implements GrpcServices.Source {
     /** Fewer than the default limits of the open commands and of the queue for reads. */
     private static final int BUSY_REQUESTS = 4_000;
 
+    /** Clients can raise any number of alarms. */
+    private static final int MAX_REPORTED_ERRORS = 100;
+
     /** The services that reflection describes. */
     private static final List<String> DESCRIBED = List.of(
             KVGrpc.SERVICE_NAME,
@@ -76,6 +82,21 @@ public final class ApiServices implements GrpcServices.Source {
         this.headers = new EtcdHeaders(backend.clusterView(), backend.node());
         this.calls = backend.limits();
         this.commands = new Commands(backend);
+        if (backend.node() instanceof MemberReports members) {
+            members.reportWith(this::report);
+        }
+    }
+
+    /** Returns the report for a member at which {@code jangada status} asks. */
+    private byte[] report() {
+        StatusResponse status = new MaintenanceService(backend, headers, commands, calls).status();
+        List<String> errors =
+                status.getErrorsList().stream().limit(MAX_REPORTED_ERRORS).toList();
+        return MemberReport.newBuilder()
+                .setStatus(status.toBuilder().clearErrors().addAllErrors(errors))
+                .setState(new AdminService(backend, headers, calls, usage).state())
+                .build()
+                .toByteArray();
     }
 
     /** Returns the limits for calls. */

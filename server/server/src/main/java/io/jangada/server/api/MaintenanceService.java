@@ -64,7 +64,6 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final StoreReads reads;
     private final ActiveAlarms alarms;
     private final AlarmCalls alarmCalls;
-    private final long quotaBytes;
     private final DamageWatch damage;
 
     MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits) {
@@ -82,7 +81,6 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.alarms = backend.alarms();
         this.alarmCalls = new AlarmCalls(store, alarms, commands, backend.access());
         this.damage = backend.damage();
-        this.quotaBytes = backend.limits().quotaBytes();
     }
 
     @Override
@@ -222,7 +220,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         })));
     }
 
-    private StatusResponse status() {
+    StatusResponse status() {
         NodeStatus status = node.status();
         return StatusResponse.newBuilder()
                 .setHeader(headers.at(store.revision(), status))
@@ -236,7 +234,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 .setRaftAppliedIndex(status.appliedIndex())
                 .setIsLearner(clusterView.isLearner())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
-                .setDbSizeQuota(quotaBytes)
+                .setDbSizeQuota(backend.quotaBytes())
                 .addAllErrors(MemberProblems.of(status, alarms.all(), damage, backend.rebuild()))
                 .build();
     }

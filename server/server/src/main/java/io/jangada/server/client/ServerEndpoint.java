@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,13 @@ public final class ServerEndpoint {
     /** Returns the same endpoint with another time limit for calls. The limit for connecting stays the same. */
     public ServerEndpoint withTimeout(Duration limit) {
         return new ServerEndpoint(url, trust, limit, login, contact);
+    }
+
+    /** Returns another server with the same user and certificates; empty if its URL has another scheme. */
+    public Optional<ServerEndpoint> at(HttpUrl other) {
+        return other.isSocket() || other.secure() != url.secure()
+                ? Optional.empty()
+                : Optional.of(new ServerEndpoint(other, trust, timeout, login, null));
     }
 
     /** Returns the time limit of each call. */

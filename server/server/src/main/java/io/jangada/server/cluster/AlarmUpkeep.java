@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,7 @@ public final class AlarmUpkeep {
     private final MembershipRequests membership;
     private final ActiveAlarms alarms;
     private final ScheduledExecutorService timer;
-    private final long quotaBytes;
+    private final LongSupplier quota;
     private final IndexQuota index;
     private final Consumer<Boolean> quotaListener;
     private final Runnable endStreams;
@@ -68,7 +69,7 @@ public final class AlarmUpkeep {
         this.alarms = member.alarms();
         this.endStreams = endStreams;
         this.timer = timer;
-        this.quotaBytes = member.limits().quotaBytes();
+        this.quota = member::quotaBytes;
         this.quotaListener = quotaListener;
         this.index = new IndexQuota(member);
     }
@@ -87,6 +88,7 @@ public final class AlarmUpkeep {
 
     /** A member that is down cannot end its alarm. It gets the deletions and compactions when it returns. */
     private void checkSilentMembers() {
+        long quotaBytes = quota.getAsLong();
         for (Alarm alarm : store.alarms()) {
             boolean cured = isOfIndex(alarm) ? store.indexBytes() < index.limitBytes() : quotaBytes > 0 && !exceeded;
             if (cured && alarm.type() == Alarm.Type.NOSPACE && isOfServer(alarm) && isSilent(alarm.member())) {
@@ -131,6 +133,7 @@ public final class AlarmUpkeep {
     }
 
     private void checkQuota() {
+        long quotaBytes = quota.getAsLong();
         long used = store.sizeBytes();
         boolean isExceeded = quotaBytes > 0 && used > quotaBytes;
         if (isExceeded != exceeded) {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * Compacts old revisions as long as this member leads.
  *
  * <p>To keep the history of a certain time, every member records its revision after each pause. A new leader therefore
- * knows which revisions are old enough. After a restart, a member records for the whole time before it compacts. The
- * age is the number of pauses, so changes of the system's clock have no effect.
+ * knows which revisions are old enough. After a restart, a member records for the whole time before it compacts. It
+ * uses the monotonic clock, so changes of the system's clock have no effect.
  */
 public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
@@ -28,32 +29,34 @@ public final class AutoCompaction {
     private static final Duration REVISIONS_PAUSE = Duration.ofMinutes(5);
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
     private static final Duration MAX_PAUSE = Duration.ofHours(1);
+    private static final Duration MAX_PERIOD = Duration.ofSeconds(1);
     private static final int PAUSES = 10;
 
     private final RaftNode<?> node;
     private final KeyValueStore store;
     private final ClusterRequests<KvResponse> requests;
     private final ScheduledExecutorService timer;
-    private final HistoryLimit limit;
-    private final Duration pause;
+    private final Supplier<HistoryLimit> limits;
     /** The revisions after the latest pauses, the oldest first. */
-    private final Deque<Long> recorded = new ArrayDeque<>();
+    private final Deque<Sample> recorded = new ArrayDeque<>();
 
+    private record Sample(long nanos, long revision) {}
+
+    /** @param limits returns the limit of the cluster, which changes with its members */
     public AutoCompaction(
             RaftNode<?> node,
             KeyValueStore store,
             ClusterRequests<KvResponse> requests,
             ScheduledExecutorService timer,
-            HistoryLimit limit) {
+            Supplier<HistoryLimit> limits) {
         this.node = node;
         this.store = store;
         this.requests = requests;
         this.timer = timer;
-        this.limit = limit;
-        this.pause = pause(limit);
+        this.limits = limits;
     }
 
-    /** Returns the time between two checks: a tenth of the time that is kept, at most one hour. */
+    /** Returns the time between two compactions: a tenth of the time that is kept, at most one hour. */
     static Duration pause(HistoryLimit limit) {
         if (limit.time().isZero()) {
             return REVISIONS_PAUSE;
@@ -65,15 +68,24 @@ public final class AutoCompaction {
         return part.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : part;
     }
 
-    /** Starts the checks on the timer's thread, unless automatic compaction is off. */
+    /** Starts the checks on the timer's thread. Without a limit they run too, because another member can set one. */
     public void begin() {
-        if (!limit.time().isZero() || limit.revisions() > 0) {
-            RegularCheck.begin(timer, pause, "compact old revisions automatically", this::check);
-        }
+        Duration pause = pause(limits.get());
+        Duration period = pause.compareTo(MAX_PERIOD) < 0 ? pause : MAX_PERIOD;
+        RegularCheck.begin(timer, period, "compact old revisions automatically", this::check);
     }
 
     void check() {
-        long oldest = oldestToKeep(store.revision());
+        HistoryLimit limit = limits.get();
+        long nowNanos = requests.clock().nanoTime();
+        Sample last = recorded.peekLast();
+        if (limit.equals(HistoryLimit.NONE)
+                || (last != null && nowNanos - last.nanos < pause(limit).toNanos())) {
+            return;
+        }
+        Sample now = new Sample(nowNanos, store.revision());
+        recorded.addLast(now);
+        long oldest = Math.min(now.revision - limit.revisions(), revisionBefore(now, limit.time()));
         // Revision 1 is the empty store, so a compaction there would remove nothing.
         if (node.status().raft().leads() && oldest > Math.max(1, store.compactRevision())) {
             byte[] command = KvCommands.encode(store.auth().ofServer(new CompactRequest(oldest, false)));
@@ -82,22 +94,22 @@ public final class AutoCompaction {
         }
     }
 
-    /** Returns the oldest revision to keep; 0 or less if there is not enough history yet. */
-    private long oldestToKeep(long revision) {
-        if (limit.time().isZero()) {
-            return revision - limit.revisions();
+    /** Returns the newest recorded revision that has at least this age, or 0. Discards the older ones. */
+    private long revisionBefore(Sample now, Duration age) {
+        Sample found = null;
+        while (!recorded.isEmpty() && now.nanos - recorded.getFirst().nanos >= age.toNanos()) {
+            found = recorded.removeFirst();
         }
-        recorded.addLast(revision);
-        // One value more than pauses: the first one was recorded before all of them.
-        long needed = limit.time().plus(pause).minusNanos(1).dividedBy(pause) + 1;
-        if (recorded.size() > needed) {
-            recorded.removeFirst();
+        if (found == null) {
+            return 0;
         }
-        return recorded.size() < needed ? 0 : recorded.getFirst();
+        recorded.addFirst(found);
+        return found.revision;
     }
 
     private void log(long oldest, @Nullable KvResponse response, @Nullable Throwable failure) {
         if (failure != null) {
+            Duration pause = pause(limits.get());
             LOG.warn("cannot compact the revisions before {}; trying again in {}", oldest, pause, failure);
         } else if (response instanceof KvResponse.Compact) {
             LOG.info("compacted the revisions before {} automatically", oldest);

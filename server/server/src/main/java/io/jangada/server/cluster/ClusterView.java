@@ -13,6 +13,7 @@ public final class ClusterView {
     private final ClusterId cluster;
     private final NodeId self;
     private final Supplier<MembershipAt> membership;
+    private volatile ClusterSettings settings = new ClusterSettings(Membership.NONE);
 
     public ClusterView(ClusterId cluster, NodeId self, Supplier<MembershipAt> membership) {
         this.cluster = cluster;
@@ -37,6 +38,17 @@ public final class ClusterView {
     /** Returns the membership in force, without the index of its entry. */
     public Membership currentMembership() {
         return membership().membership();
+    }
+
+    /** Returns the shared settings in the membership in force. */
+    public ClusterSettings settings() {
+        Membership now = currentMembership();
+        ClusterSettings known = settings;
+        if (!known.isOf(now)) {
+            known = new ClusterSettings(now);
+            settings = known;
+        }
+        return known;
     }
 
     /** Returns all members, ordered by identity. */

@@ -25,6 +25,11 @@ public interface LocalMember {
 
     Timing timing();
 
+    /** Returns the quota of the cluster; 0 if it has none. */
+    default long quotaBytes() {
+        return clusterView().settings().quotaBytes(clusterView().self(), limits().quotaBytes());
+    }
+
     /** Returns the alarms in force, as this member knows them. */
     default ActiveAlarms alarms() {
         return new ActiveAlarms(node(), store(), clusterView());

@@ -32,9 +32,10 @@ import java.util.StringJoiner;
  * @param level {@link #OWN_LEVEL} after the first start of the member, and 0 before
  * @param maxIndexBytes a third of the member's heap, which determines the {@linkplain IndexQuota limit of the index}; 0
  *     if it has announced none
+ * @param settings the text of its {@link io.jangada.server.config.SharedValues}; empty if it has announced none
  */
 public record MemberAddress(
-        String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, int level, long maxIndexBytes) {
+        String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, int level, long maxIndexBytes, String settings) {
     /** Release 0.7.0 rejects users and large requests, and avoids bcrypt, until all members announce this level. */
     public static final int OWN_LEVEL = 5;
 
@@ -52,6 +53,7 @@ public record MemberAddress(
 
     private static final String LEVEL = "level";
     private static final String MAX_INDEX_BYTES = "max-index-bytes";
+    private static final String SETTINGS = "settings";
 
     public MemberAddress {
         peerUrls = List.copyOf(peerUrls);
@@ -71,12 +73,12 @@ public record MemberAddress(
 
     /** Creates the description of a member that has not announced its level. */
     public MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls) {
-        this(name, peerUrls, clientUrls, 0, 0);
+        this(name, peerUrls, clientUrls, 0, 0, "");
     }
 
     /** Returns this description with other addresses for members. */
     public MemberAddress withPeerUrls(List<HttpUrl> urls) {
-        return new MemberAddress(name, urls, clientUrls, level, maxIndexBytes);
+        return new MemberAddress(name, urls, clientUrls, level, maxIndexBytes, settings);
     }
 
     /** Returns the stored text. */
@@ -107,6 +109,9 @@ public record MemberAddress(
         }
         if (maxIndexBytes > 0) {
             text.append(' ').append(MAX_INDEX_BYTES).append('=').append(maxIndexBytes);
+        }
+        if (!settings.isEmpty()) {
+            text.append(' ').append(SETTINGS).append('=').append(settings);
         }
         return text.toString();
     }
@@ -144,7 +149,8 @@ public record MemberAddress(
                         SOCKET_PEERS, fields.getOrDefault(SECURE_PEERS, fields.getOrDefault(PEERS, "")))),
                 clients,
                 (int) number(fields, LEVEL, 9),
-                number(fields, MAX_INDEX_BYTES, 18));
+                number(fields, MAX_INDEX_BYTES, 18),
+                fields.getOrDefault(SETTINGS, ""));
     }
 
     /** Parses the text; empty if it has another format, because the membership was created by another program. */

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces this member's name, client URLs, level and memory for the index to the cluster with a membership change,
- * unless the membership already contains them. Retries with increasing pauses until this succeeds, and checks again
- * from time to time, because the membership can change.
+ * Announces this member's name, client URLs, level, memory for the index and shared settings to the cluster with a
+ * membership change, unless the membership already contains them. Retries with increasing pauses until this succeeds,
+ * and checks again from time to time, because the membership and the files of the settings can change.
  */
 public final class MemberAnnouncement {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAnnouncement.class);
@@ -30,17 +31,17 @@ public final class MemberAnnouncement {
     private final MembershipRequests gateway;
     private final ClusterRequests<?> requests;
     private final ScheduledExecutorService timer;
-    private final MemberAddress wanted;
+    private final Supplier<MemberAddress> current;
     private final MovedMembers moved;
     private long pauseMillis = FIRST_PAUSE_MILLIS;
 
     public MemberAnnouncement(
-            LocalMember member, ScheduledExecutorService timer, MemberAddress wanted, MovedMembers moved) {
+            LocalMember member, ScheduledExecutorService timer, Supplier<MemberAddress> current, MovedMembers moved) {
         this.clusterView = member.clusterView();
         this.gateway = member.membership();
         this.requests = member.requests();
         this.timer = timer;
-        this.wanted = wanted;
+        this.current = current;
         this.moved = moved;
     }
 
@@ -51,10 +52,12 @@ public final class MemberAnnouncement {
 
     private void look() {
         Membership now = clusterView.currentMembership();
+        MemberAddress wanted = current.get();
         if (!now.isMember(clusterView.self())) {
             later();
-        } else if (!isKnown(now)) {
-            gateway.change(this::plan, requests.deadlineAfter(LIMIT), timer).whenComplete((done, failure) -> {
+        } else if (!isKnown(now, wanted)) {
+            MembershipRequests.Plan plan = at -> plan(at, wanted);
+            gateway.change(plan, requests.deadlineAfter(LIMIT), timer).whenComplete((done, failure) -> {
                 if (failure == null) {
                     LOG.info("announced this member's name and client URLs to the cluster");
                     checkAgain();
@@ -72,17 +75,14 @@ public final class MemberAnnouncement {
         timer.schedule(this::look, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private boolean isKnown(Membership now) {
-        Member known = Member.of(clusterView.self(), now);
-        return known.name().equals(wanted.name())
-                && known.clientUrls().equals(wanted.clientUrls())
-                && known.level() == wanted.level()
-                && known.maxIndexBytes() == wanted.maxIndexBytes()
-                && known.peerUrls().equals(peerUrls(now));
+    private boolean isKnown(Membership now, MemberAddress wanted) {
+        return MemberAddress.tryParse(now.infoOf(clusterView.self()).address())
+                .filter(known -> known.equals(wanted.withPeerUrls(peerUrls(now, wanted))))
+                .isPresent();
     }
 
     /** Returns the peer URLs of the membership, unless they have moved. The own one gets the scheme that is in use. */
-    private List<HttpUrl> peerUrls(Membership now) {
+    private List<HttpUrl> peerUrls(Membership now, MemberAddress wanted) {
         HttpUrl own = wanted.peerUrls().get(0);
         return moved.peerUrls(wanted.name(), Member.of(clusterView.self(), now).peerUrls()).stream()
                 .map(url -> url.hasAddressOf(own) ? own : url)
@@ -90,9 +90,9 @@ public final class MemberAnnouncement {
     }
 
     /** Keeps the addresses of the membership. This member announces only its name, its client URLs and TLS. */
-    private MembershipChange plan(MembershipAt now) {
+    private MembershipChange plan(MembershipAt now, MemberAddress wanted) {
         NodeId self = clusterView.self();
-        List<HttpUrl> peerUrls = peerUrls(now.membership());
+        List<HttpUrl> peerUrls = peerUrls(now.membership(), wanted);
         MemberAddress address = peerUrls.isEmpty() ? wanted : wanted.withPeerUrls(peerUrls);
         return MemberChanges.describe(now.membership(), self, address);
     }

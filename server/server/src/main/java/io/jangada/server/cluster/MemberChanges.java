@@ -94,11 +94,10 @@ public final class MemberChanges {
     public static MembershipChange move(Membership now, NodeId id, List<HttpUrl> peerUrls) {
         requireMember(now, id);
         requireFree(now, id, peerUrls);
-        Member known = Member.of(id, now);
-        return describe(
-                now,
-                id,
-                new MemberAddress(known.name(), peerUrls, known.clientUrls(), known.level(), known.maxIndexBytes()));
+        MemberAddress moved = MemberAddress.tryParse(now.infoOf(id).address())
+                .map(known -> known.withPeerUrls(peerUrls))
+                .orElseGet(() -> new MemberAddress("", peerUrls, List.of()));
+        return describe(now, id, moved);
     }
 
     /** Replaces the description of a member. Its priority and its incarnation stay. */

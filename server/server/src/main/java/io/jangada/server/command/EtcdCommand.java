@@ -27,6 +27,9 @@ import picocli.CommandLine.Model.OptionSpec;
 final class EtcdCommand implements Callable<Integer> {
     private final Map<String, String> environment;
 
+    @CommandLine.Option(names = "--check", description = ServerProcess.CHECK)
+    private boolean check;
+
     @CommandLine.Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -90,6 +93,11 @@ final class EtcdCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (check) {
+            return ServerProcess.check(
+                    EtcdSettings.read(flags(), environment, log -> {}),
+                    spec.commandLine().getOut());
+        }
         return configure().run(() -> {});
     }
 
@@ -100,8 +108,10 @@ final class EtcdCommand implements Callable<Integer> {
     private Map<String, String> flags() {
         Map<String, String> flags = new LinkedHashMap<>();
         for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
-            String value = option.getValue();
-            flags.put(option.longestName().substring(2), value);
+            Object given = option.getValue();
+            if (given instanceof String value) {
+                flags.put(option.longestName().substring(2), value);
+            }
         }
         return flags;
     }

@@ -1,9 +1,13 @@
 package io.jangada.server.command;
 
+import io.jangada.server.config.ConfigReader;
+import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.Setting;
+import io.jangada.server.config.Settings;
 import io.jangada.server.config.StartException;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -25,7 +29,7 @@ import picocli.CommandLine.Option;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:stopped by a signal",
+            "0:stopped by a signal, or --check has found no mistake",
             "2:the command line, configuration file or environment is wrong",
             "4:the node failed; the log names the cause",
             "5:the server cannot start: a port is busy, or the data folder is in use or damaged",
@@ -34,6 +38,9 @@ import picocli.CommandLine.Option;
 public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description = "YAML file with settings.")
     private @Nullable Path file;
+
+    @Option(names = "--check", description = ServerProcess.CHECK)
+    private boolean check;
 
     @Option(
             names = "--exit-with-parent",
@@ -55,6 +62,13 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (check) {
+            Settings settings = ConfigReader.merge(file, SettingFlags.of(spec.commandLine()), System.getenv());
+            LogSettings unused = LogSettings.of(settings);
+            return ServerProcess.check(
+                    ConfigReader.read(null, settings, Map.of()),
+                    spec.commandLine().getOut());
+        }
         try {
             return ServerProcess.configure(file, SettingFlags.of(spec.commandLine()), System.getenv())
                     .withParent(exitWithParent, reportEvents)

@@ -3,6 +3,7 @@ package io.jangada.server.command;
 import io.jangada.server.JangadaServer;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
+import io.jangada.server.config.ConfigText;
 import io.jangada.server.config.EnvironmentSource;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.LogSettings;
@@ -11,6 +12,7 @@ import io.jangada.server.config.Settings;
 import io.jangada.server.config.StartException;
 import io.jangada.server.observe.ProcessLog;
 import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -28,6 +30,8 @@ import org.slf4j.LoggerFactory;
  * </ol>
  */
 public final class ServerProcess {
+    static final String CHECK = "Check the settings, certificates and keys, print the effective settings, and exit.";
+
     private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
 
     private final ServerConfig config;
@@ -54,6 +58,13 @@ public final class ServerProcess {
     /** Configures this process with the flags of etcd. It also logs the lines for which launchers of etcd wait. */
     static ServerProcess configureLikeEtcd(Map<String, String> flags, Map<String, String> environment) {
         return new ServerProcess(EtcdSettings.read(flags, environment, ProcessLog::configure), environment, true);
+    }
+
+    /** Checks a configuration, prints its settings, and returns the exit code. Opens no port, and changes no file. */
+    static int check(ServerConfig config, PrintWriter out) {
+        JangadaServer.checkFiles(config);
+        ConfigText.effective(config).forEach(out::println);
+        return ExitCode.OK;
     }
 
     public ServerConfig config() {

@@ -6,6 +6,7 @@ import io.jangada.backup.write.ArchiveSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ record ArchiveConfig(ConfigReader reader) {
                         : ArchiveKeys.NONE,
                 time(Setting.BACKUP_INTERVAL, Duration.ofMillis(100), Duration.ofHours(1)),
                 time(Setting.BACKUP_FULL_INTERVAL, Duration.ofSeconds(1), Duration.ofDays(365)),
-                reader.text(Setting.BACKUP_RETENTION).equals("0")
+                GoDuration.nanos(reader.text(Setting.BACKUP_RETENTION)).equals(Optional.of(0L))
                         ? Duration.ZERO
                         : time(Setting.BACKUP_RETENTION, Duration.ofSeconds(1), Duration.ofDays(36_500)),
                 dataDir.resolve(ServerConfig.ARCHIVE_BUFFER),

@@ -124,7 +124,8 @@ public final class ConfigReader {
                         reserveBytes(dataDir),
                         walDir(dataDir),
                         new ArchiveConfig(this).read(dataDir, reserveBytes(dataDir))),
-                history());
+                history(),
+                settings.all());
     }
 
     private long reserveBytes(Path dataDir) {
@@ -280,10 +281,14 @@ public final class ConfigReader {
         if (!given(setting) || text.matches("0|[fF]|false|False|FALSE")) {
             return false;
         }
-        if (text.matches("1|[tT]|true|True|TRUE")) {
+        if (meansTrue(text)) {
             return true;
         }
         throw invalid(setting, "it must be 'true' or 'false'");
+    }
+
+    static boolean meansTrue(String text) {
+        return text.matches("1|[tT]|true|True|TRUE");
     }
 
     private long number(Setting setting) {

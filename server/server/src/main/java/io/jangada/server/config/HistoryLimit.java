@@ -4,14 +4,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How much history of the store automatic compaction keeps. At most one of the limits is set. Without a limit, nothing
- * is compacted automatically.
+ * How much history of the store automatic compaction keeps. With both limits, it keeps what either of them keeps.
+ * Without a limit, nothing is compacted automatically.
  *
  * @param time the minimum age of revisions that are compacted; zero means no limit
  * @param revisions the number of latest revisions that are kept; 0 means no limit
  */
 public record HistoryLimit(Duration time, long revisions) {
     public static final HistoryLimit NONE = new HistoryLimit(Duration.ZERO, 0);
+
+    /** Returns the limit that keeps the history of both. {@link #NONE} adds nothing. */
+    public HistoryLimit and(HistoryLimit other) {
+        return new HistoryLimit(
+                time.compareTo(other.time) > 0 ? time : other.time, Math.max(revisions, other.revisions));
+    }
 
     /**
      * Reads the time that the periodic mode keeps: a number of hours or a time with units.

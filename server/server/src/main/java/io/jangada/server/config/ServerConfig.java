@@ -4,6 +4,7 @@ import io.jangada.backup.write.ArchiveSettings;
 import io.jangada.core.config.Timing;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param advertisePeerUrl the address at which other members connect
  * @param members the first members of the cluster, including this one; or the members that a new one asks
  * @param history the history that automatic compaction keeps
+ * @param given the settings from which this configuration was read
  */
 public record ServerConfig(
         String name,
@@ -30,7 +32,8 @@ public record ServerConfig(
         ServerLimits limits,
         SecuritySettings security,
         StorageSettings storage,
-        HistoryLimit history) {
+        HistoryLimit history,
+        Map<Setting, Settings.Given> given) {
     /** The file in the data folder that the first start creates. */
     public static final String IDENTITY_FILE = "MEMBER";
 

@@ -27,6 +27,10 @@ public final class Settings {
         given.putAll(stronger.given);
     }
 
+    Map<Setting, Given> all() {
+        return Map.copyOf(given);
+    }
+
     public Optional<Given> get(Setting setting) {
         return Optional.ofNullable(given.get(setting));
     }

@@ -3,11 +3,14 @@ package io.jangada.server.data;
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.server.cluster.ClusterSettings;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.InitialMember;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.Setting;
+import io.jangada.server.config.SharedValues;
 import io.jangada.server.config.StartException;
 import io.jangada.transport.MemberLookup;
 import io.jangada.transport.PeerTls;
@@ -80,7 +83,9 @@ final class ClusterJoin {
                 try {
                     MemberLookup found = MemberLookup.ask(
                             url.unresolved(), config.advertisePeerUrl().address(), tls);
-                    return findSelf(found.cluster(), listed(found.membership()));
+                    Identity identity = findSelf(found.cluster(), listed(found.membership()));
+                    requireAsStrict(found.membership());
+                    return identity;
                 } catch (IOException e) {
                     reached |= e instanceof SocketTimeoutException;
                     problems.put(url, String.valueOf(e.getMessage()));
@@ -89,6 +94,16 @@ final class ClusterJoin {
             LockSupport.parkNanos(PAUSE.toNanos());
         } while (reached && System.nanoTime() - untilNanos < 0);
         return null;
+    }
+
+    private void requireAsStrict(Membership membership) {
+        List<Setting> weaker = new ClusterSettings(membership).weakerIn(SharedValues.of(config));
+        if (!weaker.isEmpty()) {
+            throw new StartException("member '" + config.name() + "' cannot join, because it would protect the data"
+                    + " less than all other members. It differs from them in "
+                    + weaker.stream().map(Setting::flag).collect(Collectors.joining(", "))
+                    + ". Copy these settings and their files from a running member, and start it again");
+        }
     }
 
     /** An added member is a learner until it has run. A voter may have voted before its incarnation was stored. */

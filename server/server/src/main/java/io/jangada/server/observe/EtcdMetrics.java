@@ -101,7 +101,7 @@ record EtcdMetrics(Backend backend, MetricsText text) {
 
     /** Alerts divide by the quota, so it must not be 0. Without one, the disk is the limit. */
     private double quota(long size) {
-        long quota = backend.limits().quotaBytes();
+        long quota = backend.quotaBytes();
         if (quota > 0) {
             return (double) quota;
         }

@@ -36,6 +36,10 @@ record ServerMetrics(Backend backend, MetricsText text) {
                 status.health() == NodeStatus.Health.FAILED);
         String version = ProductVersion.CURRENT.number();
         text.gauge("jangada_build_info", label("version", version), "The version of Jangada", 1);
+        text.gauge(
+                "jangada_different_settings",
+                "The number of settings that the members must share, but do not",
+                backend.clusterView().settings().differences().size());
         writeLog(status);
         writeStore();
         writeDisk(status.disk());

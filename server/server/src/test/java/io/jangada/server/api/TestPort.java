@@ -117,7 +117,8 @@ public final class TestPort implements AutoCloseable {
                 Timing.DEFAULT,
                 Instant.EPOCH,
                 2,
-                null);
+                null,
+                Map.of());
         backend.rebuild().caughtUp(0);
         port = ClientPort.open(
                 backend,

@@ -19,7 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests automatic compaction. The test calls the checks, so that each call is one pause of the timer. */
+/** Tests automatic compaction. The test calls the checks, and lets one pause pass before each. */
 class AutoCompactionTest {
     private static final NodeId SELF = NodeId.of(1);
     private static final NodeId OTHER = NodeId.of(2);
@@ -27,6 +27,8 @@ class AutoCompactionTest {
     private final KeyValueStore store = KeyValueStore.inMemory();
     private final FakeNode<KvResponse> node = new FakeNode<>(SELF, store);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private HistoryLimit limit = HistoryLimit.NONE;
+    private long nowNanos;
 
     @AfterEach
     void close() {
@@ -41,7 +43,7 @@ class AutoCompactionTest {
                 .isEqualTo(Duration.ofMinutes(1));
         for (int minute = 0; minute < 30; minute++) {
             put();
-            compaction.check();
+            check(compaction, 1);
             // The revision of ten minutes ago stays readable. Revision 1 is the empty store.
             assertThat(store.compactRevision()).isEqualTo(minute < 10 ? -1 : minute - 10 + 2);
         }
@@ -62,11 +64,11 @@ class AutoCompactionTest {
         AutoCompaction compaction = compaction(new HistoryLimit(Duration.ofMinutes(11 * 60 + 30), 0));
         put();
         for (int hour = 0; hour < 12; hour++) {
-            compaction.check();
+            check(compaction, 1);
             put();
         }
         assertThat(store.compactRevision()).isEqualTo(-1);
-        compaction.check();
+        check(compaction, 1);
         assertThat(store.compactRevision()).isEqualTo(2);
     }
 
@@ -78,11 +80,11 @@ class AutoCompactionTest {
             if (minute == 5) {
                 node.lead(OTHER, 4);
             }
-            compaction.check();
+            check(compaction, 1);
         }
         assertThat(store.compactRevision()).as("a follower does not compact").isEqualTo(-1);
         node.lead(SELF, 5);
-        compaction.check();
+        check(compaction, 1);
         assertThat(store.compactRevision()).isEqualTo(7);
     }
 
@@ -103,12 +105,12 @@ class AutoCompactionTest {
         for (int i = 0; i < 5; i++) {
             put();
         }
-        compaction.check();
+        check(compaction, 1);
         assertThat(store.compactRevision()).isEqualTo(-1);
         for (int i = 0; i < 4; i++) {
             put();
         }
-        compaction.check();
+        check(compaction, 1);
         assertThat(store.revision()).isEqualTo(10);
         assertThat(store.compactRevision()).isEqualTo(5);
         int calls = node.calls();
@@ -122,9 +124,9 @@ class AutoCompactionTest {
         put();
         put();
         node.failNext(new ServerException(Limit.PENDING_REQUESTS));
-        compaction.check();
+        check(compaction, 1);
         assertThat(store.compactRevision()).isEqualTo(-1);
-        compaction.check();
+        check(compaction, 1);
         assertThat(store.compactRevision()).isEqualTo(2);
     }
 
@@ -136,17 +138,44 @@ class AutoCompactionTest {
         }
         node.propose(KvCommands.encode(new CompactRequest(6, false))).join();
         int calls = node.calls();
-        compaction.check();
+        check(compaction, 1);
         assertThat(node.calls()).isEqualTo(calls);
     }
 
-    private AutoCompaction compaction(HistoryLimit limit) {
-        return new AutoCompaction(
-                node, store, new ClusterRequests<>(node, new LeaderWatch(node), 100, Clock.SYSTEM), timer, limit);
+    @Test
+    void theLimitCanChangeWhileTheMemberRuns() {
+        AutoCompaction compaction = compaction(HistoryLimit.NONE);
+        put();
+        check(compaction, 30);
+        assertThat(store.compactRevision()).isEqualTo(-1);
+        limit = new HistoryLimit(Duration.ofMinutes(10), 0);
+        check(compaction, 11);
+        assertThat(store.compactRevision()).isEqualTo(2);
+
+        limit = new HistoryLimit(Duration.ofMinutes(10), 2);
+        for (int i = 0; i < 5; i++) {
+            put();
+        }
+        check(compaction, 10);
+        assertThat(store.compactRevision()).as("the time keeps more").isEqualTo(2);
+        check(compaction, 10);
+        assertThat(store.compactRevision()).as("the revisions keep more").isEqualTo(5);
+        limit = HistoryLimit.NONE;
+        put();
+        check(compaction, 30);
+        assertThat(store.compactRevision()).isEqualTo(5);
     }
 
-    private static void check(AutoCompaction compaction, int times) {
+    private AutoCompaction compaction(HistoryLimit first) {
+        limit = first;
+        Clock clock = () -> nowNanos;
+        return new AutoCompaction(
+                node, store, new ClusterRequests<>(node, new LeaderWatch(node), 100, clock), timer, () -> limit);
+    }
+
+    private void check(AutoCompaction compaction, int times) {
         for (int i = 0; i < times; i++) {
+            nowNanos += AutoCompaction.pause(limit).toNanos();
             compaction.check();
         }
     }

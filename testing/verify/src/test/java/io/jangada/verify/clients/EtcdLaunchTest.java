@@ -56,7 +56,7 @@ final class EtcdLaunchTest {
                         first::log);
                 assertThat(jangada("status")).contains("e0");
                 assertThat(jangada("member", "add", "e2", "--learner", "--peer-url", "unix://localhost:2"))
-                        .contains("e0=unix://localhost:0", "--listen-client-urls unix://localhost:2.clients");
+                        .contains("e0=unix://localhost:0", "listen-client-urls: unix://localhost:2.clients");
                 second.terminate();
                 assertThat(second.awaitExit(LIMIT)).isZero();
                 assertThat(folder.resolve("localhost:1")).doesNotExist();

@@ -283,7 +283,7 @@ final class MembershipTest {
         String name = operator.nameOf(fresh);
         assertThat(operator.run("member", "add", name, "--peer-url", cluster.peerUrl(fresh)))
                 .contains("Member " + name + " (")
-                .contains("--initial-cluster-state existing");
+                .contains("initial-cluster-state: existing");
         cluster.nodes().get(fresh).start();
         operator.awaitVoter(fresh);
         load.setUsable(fresh, true);

@@ -140,7 +140,8 @@ abstract class ClientPortTarget implements FuzzTarget {
                 config.timing(),
                 Instant.EPOCH,
                 2,
-                null);
+                null,
+                Map.of());
         backend.rebuild().caughtUp(0);
         port = ClientPort.open(
                 backend,

@@ -47,6 +47,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** A process of a simulated server: the production node, store, services and jobs, without ports and threads. */
 final class KvMember implements SimProcess {
@@ -153,7 +154,8 @@ final class KvMember implements SimProcess {
                 timing,
                 Instant.EPOCH,
                 1,
-                null);
+                null,
+                Map.of());
     }
 
     NodeId id() {

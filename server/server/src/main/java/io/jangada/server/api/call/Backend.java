@@ -14,8 +14,11 @@ import io.jangada.server.cluster.LocalMember;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.ServerLimits;
+import io.jangada.server.config.Setting;
+import io.jangada.server.config.Settings;
 import io.jangada.server.net.ClientBudget;
 import java.time.Instant;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param restoredAt the time of the last restore or recovery, or the epoch
  * @param archive null without continuous backups
+ * @param settings the given settings of this member, which a new member copies
  */
 public record Backend(
         RaftNode<KvResponse> node,
@@ -39,7 +43,8 @@ public record Backend(
         Timing timing,
         Instant restoredAt,
         int keptSnapshots,
-        @Nullable ArchiveThreads archive)
+        @Nullable ArchiveThreads archive,
+        Map<Setting, Settings.Given> settings)
         implements LocalMember {
 
     public LeaderWatch watch() {
