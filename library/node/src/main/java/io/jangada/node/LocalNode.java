@@ -61,6 +61,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -102,6 +103,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final GroupTime time;
     private final Supplier<OriginSurvey> origins;
     private final Supplier<ReportSurvey> reports;
+    private final AtomicReference<@Nullable Supplier<byte[]>> reportSource;
     private final CallbackExecutor callbacks;
 
     private LocalNode(NodeWiring<R> parts) {
@@ -119,6 +121,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.time = parts.time;
         this.origins = parts.origins;
         this.reports = parts.memberReports;
+        this.reportSource = parts.reportSource;
         this.callbacks = parts.workers.callbacks();
         this.exit = new LeaderExit(this, clock);
         this.standing = parts.standing;
@@ -381,7 +384,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
 
     /** Sets the source of the reports that other members collect. It runs on a callback thread, and must not block. */
     public void reportWith(Supplier<byte[]> source) {
-        inbox.run(turn -> reports.get().reportWith(source));
+        reportSource.set(source);
     }
 
     /** Returns a report that each other member has made after this call. Omits those that are silent for the limit. */

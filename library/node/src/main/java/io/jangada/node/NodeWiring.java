@@ -86,7 +86,9 @@ import io.jangada.node.time.ClockSurvey;
 import io.jangada.node.time.GroupTime;
 import io.jangada.node.time.TimeEntries;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the parts of a {@link LocalNode}, each after those that it uses, and lists the duties. */
@@ -101,6 +103,7 @@ final class NodeWiring<R extends @Nullable Object> {
     final GroupTime time;
     final DutySlot<OriginSurvey> origins;
     final DutySlot<ReportSurvey> memberReports;
+    final AtomicReference<@Nullable Supplier<byte[]>> reportSource = new AtomicReference<>();
     final NodeLoop<R> loop;
     final NodeLifecycle<R> lifecycle;
     final InboxWriter<R> writer;
@@ -191,7 +194,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 new InstanceDriver(standing, survey, checks.verdict(), budget, applier::appliedIndex, inbox, firstId);
         this.restores = onUse(() -> new Restores(applier, inbox));
         this.origins = onUse(() -> new OriginSurvey(workers.marks().atStart()));
-        this.memberReports = onUse(() -> new ReportSurvey(inbox, workers.callbacks(), firstId));
+        this.memberReports = onUse(() -> new ReportSurvey(inbox, workers.callbacks(), reportSource, firstId));
         this.time = new GroupTime(clock, inbox);
         this.jobs = new LeaderJobs<>(standing.status(), workers.callbacks());
 

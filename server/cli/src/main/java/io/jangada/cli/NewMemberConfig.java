@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 final class NewMemberConfig {
     private NewMemberConfig() {}
 
-    /** @param freedUrls the client URLs of a removed member with the same peer URL */
+    /** Returns the lines. They reuse {@code freedUrls}, the client URLs of a removed member with the same peer URL. */
     static List<String> lines(ChangeRequest request, ChangeResponse response, List<String> freedUrls) {
         List<MemberState> others = response.getMembership().getMembersList().stream()
                 .filter(member -> member.getVoter() && member.getId() != response.getId())

@@ -19,8 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Connects a member to its archive. */
-record ArchiveWork(RaftNode<?> node, KeyValueStore store, ClusterView view) implements ArchivingMember {
+record ArchiveWork(RaftNode<?> node, KeyValueStore store, ClusterView view, long startNanos)
+        implements ArchivingMember {
     private static final long BARRIER_SECONDS = 30;
+
+    /** After a restart of all members, a follower may announce new settings earlier than the leader. */
+    private static final long DEPUTY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     /** Checks the archive at the first start. A member with data starts whatever state the archive is in. */
     static void check(ServerConfig config) {
@@ -43,7 +47,8 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, ClusterView view) impl
         RaftStatus raft = node.status().raft();
         boolean keeps = !corrupt && view.settings().archiveKeeper(raft.leader()).equals(view.self());
         Facts facts = Facts.of(view.cluster().value(), raft, keeps);
-        return keeps && !raft.leader().equals(view.self()) ? facts.asDeputy() : facts;
+        boolean follows = !raft.leader().equals(view.self());
+        return keeps && follows && System.nanoTime() - startNanos > DEPUTY_DELAY_NANOS ? facts.asDeputy() : facts;
     }
 
     @Override

@@ -355,7 +355,9 @@ public final class JangadaServer implements AutoCloseable {
             return null;
         }
         ArchiveThreads writer = new ArchiveThreads(
-                config.archive(), started.recording(), new ArchiveWork(started.node(), started.store(), view));
+                config.archive(),
+                started.recording(),
+                new ArchiveWork(started.node(), started.store(), view, System.nanoTime()));
         opened("archive", writer);
         return writer;
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,18 +24,17 @@ public final class ReportSurvey implements Duty {
     private final List<Call> calls = new ArrayList<>();
     private final Inbox<?> inbox;
     private final Executor callbacks;
-    private @Nullable Supplier<byte[]> source;
+    private final AtomicReference<@Nullable Supplier<byte[]>> source;
     private long round;
     private long askAtNanos;
 
-    public ReportSurvey(Inbox<?> inbox, Executor callbacks, long firstRound) {
+    /** @param source holds the source of reports that the program has registered */
+    public ReportSurvey(
+            Inbox<?> inbox, Executor callbacks, AtomicReference<@Nullable Supplier<byte[]>> source, long firstRound) {
+        this.source = source;
         this.inbox = inbox;
         this.callbacks = callbacks;
         this.round = firstRound;
-    }
-
-    public void reportWith(Supplier<byte[]> source) {
-        this.source = source;
     }
 
     public void request(long deadlineNanos, RequestFuture<Map<NodeId, byte[]>> future, Turn turn) {
@@ -45,7 +45,7 @@ public final class ReportSurvey implements Duty {
 
     @Override
     public void receive(NodeId from, Notice notice, Turn turn) {
-        Supplier<byte[]> own = source;
+        Supplier<byte[]> own = source.get();
         if (!turn.members().isMember(from)) {
             return;
         }

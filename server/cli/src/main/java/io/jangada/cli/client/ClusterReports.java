@@ -71,11 +71,11 @@ public record ClusterReports(
                 MemberReport report = MemberReport.parseFrom(bytes);
                 reports.put(idOf(report), report);
             }
-            return reports;
         } catch (StatusRuntimeException | InvalidProtocolBufferException e) {
             // The caller asks these members directly, or reports them as silent.
-            return Map.of();
+            reports.clear();
         }
+        return reports;
     }
 
     private Optional<MemberReport> askDirectly(MemberState member, ServerEndpoint model) {

@@ -37,7 +37,7 @@ public final class MemberJson {
         json.endObject();
     }
 
-    /** @param config the lines of the configuration of a new member; empty after other changes */
+    /** Returns the result of a change, with the lines of the configuration if it has added a member. */
     public static String change(ChangeResponse response, List<String> config) {
         return JsonLine.of(json -> {
             JsonLine.value(json.beginObject().name("header"), response.getHeader());

@@ -115,13 +115,15 @@ public final class StatusTable {
             return lines;
         }
         lines.add("");
+        boolean described = false;
         for (StateResponse state : sorted) {
             String start = "continuous backup, seen by "
                     + MemberTable.nameOf(state.getHeader().getMemberId(), state) + ": ";
             Archive archive = state.getArchive();
             if (!state.hasArchive()) {
                 lines.add(start + "this member has no backup-url. Set it on all members");
-            } else if (lines.size() == 1 || hasProblem(archive)) {
+            } else if (!described || hasProblem(archive)) {
+                described = true;
                 lines.add(start + describe(archive, state.getLeader() != 0));
             }
         }

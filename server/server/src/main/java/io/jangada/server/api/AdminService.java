@@ -103,7 +103,9 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void state(StateRequest request, StreamObserver<StateResponse> observer) {
-        UnaryCall<StateResponse> call = UnaryCall.begin("state", observer, limits);
+        UnaryCall<StateResponse> call = request.getWithReports()
+                ? UnaryCall.beginWaiting("state", observer, limits)
+                : UnaryCall.begin("state", observer, limits);
         if (request.getWithReports() && node instanceof MemberReports members) {
             long limitNanos = Math.max(1, Math.min(REPORT_NANOS, (call.deadlineNanos() - call.nanoTime()) / 2));
             reads.sendAfterChange(call, members.collectReports(Duration.ofNanos(limitNanos)), reports -> {

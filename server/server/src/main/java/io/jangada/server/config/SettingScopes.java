@@ -8,7 +8,7 @@ import static io.jangada.server.config.SettingScopes.Rule.REPORTED;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** Which settings belong to one member, and which the members must share. */
+/** Separates the settings of one member from those that the members must share. */
 public final class SettingScopes {
     /** The settings that the members announce and compare. */
     public static final List<Shared> SHARED = List.of(
@@ -44,7 +44,7 @@ public final class SettingScopes {
     /** A setting with its items: short words that are equal if the effect is equal. The default has none. */
     public record Shared(Setting setting, Rule rule, BiFunction<ServerConfig, Setting, List<String>> items) {}
 
-    /** When a new member is weaker than its cluster. */
+    /** The rule that decides whether a new member is weaker than its cluster. */
     public enum Rule {
         /** Each item allows something, and a setting without items allows everything. */
         LIMITS,
@@ -68,7 +68,7 @@ public final class SettingScopes {
         }
     }
 
-    /** What the configuration of a new member takes from that of a running one. */
+    /** The part of a setting that a new member takes from a running one. */
     public enum Scope {
         /** Nothing: the value identifies the member. */
         IDENTITY,

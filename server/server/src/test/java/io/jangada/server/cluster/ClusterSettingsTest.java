@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -84,8 +85,9 @@ class ClusterSettingsTest {
                 .isEqualTo(quotas.contains(900L) ? 900 : quotas.contains(5_000L) ? 5_000 : 0);
 
         List<String> archives = members.stream()
-                .map(ServerConfig::archive)
-                .map(archive -> archive == null ? "" : archive.url() + " " + archive.retention())
+                .map(member -> Optional.ofNullable(member.archive())
+                        .map(archive -> archive.url() + " " + archive.retention())
+                        .orElse(""))
                 .toList();
         String kept = archives.get((int) cluster.archiveKeeper(NodeId.of(leader)).value() - 1);
         assertThat(kept)

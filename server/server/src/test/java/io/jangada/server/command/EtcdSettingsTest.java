@@ -132,6 +132,8 @@ class EtcdSettingsTest {
     })
     void otherValuesAreAccepted(String flag, String value) {
         assertThat(EtcdSettings.read(Map.of(flag, value), Map.of(), unused -> {}))
+                .usingRecursiveComparison()
+                .ignoringFields("given")
                 .isEqualTo(EtcdSettings.read(Map.of(), Map.of(), unused -> {}))
                 .isEqualTo(EtcdSettings.read(
                         Map.of(),

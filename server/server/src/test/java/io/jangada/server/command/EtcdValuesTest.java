@@ -145,6 +145,8 @@ class EtcdValuesTest {
         Map<String, String> all = new HashMap<>(flags);
         all.put("enable-log-rotation", "true");
         List<LogSettings> log = new ArrayList<>();
-        return List.of(EtcdSettings.read(all, environment, log::add), log);
+        ServerConfig config = EtcdSettings.read(all, environment, log::add);
+        // The last component has the forms and their sources, which differ.
+        return List.of(config.toString().replaceFirst(", given=.*", ""), log);
     }
 }
