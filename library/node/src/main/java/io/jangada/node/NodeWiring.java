@@ -39,6 +39,7 @@ import io.jangada.node.bootstrap.InstanceTransport;
 import io.jangada.node.compare.ComparisonBudget;
 import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.node.compare.ReplicaChecks;
+import io.jangada.node.compare.ReportSurvey;
 import io.jangada.node.compare.VersionSurvey;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.duty.Duties;
@@ -85,7 +86,9 @@ import io.jangada.node.time.ClockSurvey;
 import io.jangada.node.time.GroupTime;
 import io.jangada.node.time.TimeEntries;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the parts of a {@link LocalNode}, each after those that it uses, and lists the duties. */
@@ -99,6 +102,8 @@ final class NodeWiring<R extends @Nullable Object> {
     final DutySlot<ReleaseSurvey> releases;
     final GroupTime time;
     final DutySlot<OriginSurvey> origins;
+    final DutySlot<ReportSurvey> memberReports;
+    final AtomicReference<@Nullable Supplier<byte[]>> reportSource = new AtomicReference<>();
     final NodeLoop<R> loop;
     final NodeLifecycle<R> lifecycle;
     final InboxWriter<R> writer;
@@ -130,6 +135,7 @@ final class NodeWiring<R extends @Nullable Object> {
                         .receiving(Notice.TableDigest.class, Effects.ReadChunk.class, SnapshotMeta.class),
                 versions.receiving(VERSION_QUERY, VERSION),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
+                memberReports.receiving(Notice.ReportQuery.class, Notice.Report.class),
                 always(new ClockSurvey(time, workers.clock(), firstId)).receiving(CLOCK_QUERY, CLOCK),
                 when(applier.sessions()::needsUpgrade, () -> new SessionUpgrade(applier, releases)),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))
@@ -188,6 +194,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 new InstanceDriver(standing, survey, checks.verdict(), budget, applier::appliedIndex, inbox, firstId);
         this.restores = onUse(() -> new Restores(applier, inbox));
         this.origins = onUse(() -> new OriginSurvey(workers.marks().atStart()));
+        this.memberReports = onUse(() -> new ReportSurvey(inbox, workers.callbacks(), reportSource, firstId));
         this.time = new GroupTime(clock, inbox);
         this.jobs = new LeaderJobs<>(standing.status(), workers.callbacks());
 

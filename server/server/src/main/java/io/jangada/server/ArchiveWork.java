@@ -3,9 +3,10 @@ package io.jangada.server;
 import io.jangada.api.RaftNode;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.write.ArchivingMember;
+import io.jangada.core.RaftStatus;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Alarm;
-import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.ClusterView;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -13,16 +14,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Connects a member to its archive. */
-record ArchiveWork(RaftNode<?> node, KeyValueStore store, Identity identity) implements ArchivingMember {
+record ArchiveWork(RaftNode<?> node, KeyValueStore store, ClusterView view, long startNanos)
+        implements ArchivingMember {
     private static final long BARRIER_SECONDS = 30;
+
+    /** After a restart of all members, a follower may announce new settings earlier than the leader. */
+    private static final long DEPUTY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     @Override
     public Facts facts() {
         // The state of a corrupt member must not become the base of restores.
         boolean corrupt = store.alarms().stream()
                 .anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT
-                        && alarm.member() == identity.self().value());
-        return Facts.of(identity.cluster().value(), node.status().raft(), !corrupt);
+                        && alarm.member() == view.self().value());
+        RaftStatus raft = node.status().raft();
+        boolean keeps = !corrupt && view.settings().archiveKeeper(raft.leader()).equals(view.self());
+        Facts facts = Facts.of(view.cluster().value(), raft, keeps);
+        boolean follows = !raft.leader().equals(view.self());
+        return keeps && follows && System.nanoTime() - startNanos > DEPUTY_DELAY_NANOS ? facts.asDeputy() : facts;
     }
 
     @Override

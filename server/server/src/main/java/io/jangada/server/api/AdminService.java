@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.api.DiskStatus;
@@ -7,6 +8,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.ChangeRefusedException;
 import io.jangada.api.error.TransferFailedException;
+import io.jangada.api.internal.MemberReports;
 import io.jangada.backup.write.ArchiveStatus;
 import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.core.RaftStatus;
@@ -45,10 +47,13 @@ import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ProductVersion;
+import io.jangada.server.config.Setting;
+import io.jangada.server.config.Settings;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.MembershipErrors;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +66,9 @@ import org.jspecify.annotations.Nullable;
  * advice.
  */
 final class AdminService {
+    /** The time after which a member that sends no report counts as silent. */
+    private static final long REPORT_NANOS = 2_000_000_000;
+
     private final RaftNode<?> node;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
@@ -71,6 +79,7 @@ final class AdminService {
     private final KeyValueStore store;
     private final IndexQuota quota;
     private final @Nullable ArchiveThreads archive;
+    private final Map<Setting, Settings.Given> settings;
 
     AdminService(Backend backend, EtcdHeaders headers, KeyUsage usage) {
         this.node = backend.node();
@@ -81,13 +90,14 @@ final class AdminService {
         this.usage = usage;
         this.store = backend.store();
         this.archive = backend.archive();
+        this.settings = backend.settings();
         this.quota = new IndexQuota(backend);
         this.reads = new StoreReads(backend.readPool());
     }
 
     ServerServiceDefinition definition(Backend backend) {
         return new ServiceMethods(backend, AdminGrpc.getServiceDescriptor())
-                .unary(AdminGrpc.getStateMethod(), "state", this::state)
+                .waiting(AdminGrpc.getStateMethod(), "state", this::state)
                 .unary(AdminGrpc.getFullBackupMethod(), "full backup", this::fullBackup)
                 .unary(AdminGrpc.getUsageMethod(), "usage", this::usage)
                 .unary(AdminGrpc.getChangeMethod(), "membership change", this::change)
@@ -96,10 +106,19 @@ final class AdminService {
     }
 
     void state(StateRequest request, UnaryCall<StateResponse> call) {
-        reads.sendNow(call, StoreReads.whole(this::state));
+        if (request.getWithReports() && node instanceof MemberReports members) {
+            long limitNanos = Math.max(1, Math.min(REPORT_NANOS, (call.deadlineNanos() - call.nanoTime()) / 2));
+            reads.sendAfterChange(call, members.collectReports(Duration.ofNanos(limitNanos)), reports -> {
+                StateResponse.Builder state = state().toBuilder();
+                reports.values().forEach(report -> state.addReports(ByteString.copyFrom(report)));
+                return state.build();
+            });
+        } else {
+            reads.sendNow(call, StoreReads.whole(this::state));
+        }
     }
 
-    private StateResponse state() {
+    StateResponse state() {
         NodeStatus status = node.status();
         RaftStatus raft = status.raft();
         StateResponse.Builder state = StateResponse.newBuilder();
@@ -119,12 +138,15 @@ final class AdminService {
                 .setVersion(ProductVersion.CURRENT.number())
                 .setIndexBytes(store.indexBytes())
                 .setIndexLimitBytes(quota.limitBytes())
+                .addAllDifferentSettings(clusterView.settings().differences())
                 .build();
     }
 
     void fullBackup(FullBackupRequest request, UnaryCall<FullBackupResponse> call) {
         call.asRoot(() -> {
-            if (!node.status().raft().leads()) {
+            NodeId keeper =
+                    clusterView.settings().archiveKeeper(node.status().raft().leader());
+            if (!keeper.equals(clusterView.self())) {
                 throw new ServerException(ServerError.NOT_LEADER);
             }
             if (archive == null) {
@@ -195,9 +217,16 @@ final class AdminService {
                     .setHeader(headers.at(0))
                     .setId(subject.value())
                     .setMembership(describe(now))
-                    .setStrictAuth(access.isStrict())
+                    .putAllSettings(adds ? givenSettings() : Map.of())
                     .build());
         });
+    }
+
+    private Map<String, String> givenSettings() {
+        Map<String, String> given = new HashMap<>(Map.of(Setting.NAME.key(), Setting.NAME.defaultText()));
+        settings.forEach((setting, value) -> given.put(setting.key(), value.value()));
+        given.remove(Setting.INITIAL_CLUSTER_TOKEN.key());
+        return given;
     }
 
     private static void requireUsedFields(ChangeRequest request, boolean adds) {

@@ -64,7 +64,6 @@ final class MaintenanceService {
     private final StoreReads reads;
     private final ActiveAlarms alarms;
     private final AlarmCalls alarmCalls;
-    private final long quotaBytes;
     private final DamageWatch damage;
 
     MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands) {
@@ -81,7 +80,6 @@ final class MaintenanceService {
         this.alarms = backend.alarms();
         this.alarmCalls = new AlarmCalls(store, alarms, commands, backend.access());
         this.damage = backend.damage();
-        this.quotaBytes = backend.limits().quotaBytes();
     }
 
     ServerServiceDefinition definition() {
@@ -213,7 +211,7 @@ final class MaintenanceService {
         }));
     }
 
-    private StatusResponse status() {
+    StatusResponse status() {
         NodeStatus status = node.status();
         return StatusResponse.newBuilder()
                 .setHeader(headers.at(store.revision(), status))
@@ -227,7 +225,7 @@ final class MaintenanceService {
                 .setRaftAppliedIndex(status.appliedIndex())
                 .setIsLearner(clusterView.isLearner())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
-                .setDbSizeQuota(quotaBytes)
+                .setDbSizeQuota(backend.quotaBytes())
                 .addAllErrors(MemberProblems.of(status, alarms.all(), damage, backend.rebuild()))
                 .build();
     }

@@ -40,6 +40,10 @@ record ServerMetrics(Backend backend, MetricsText text) {
                 "jangada_output_dropped_lines_total",
                 "Log lines that were dropped because an output was blocked or slow",
                 OutputQueue.droppedLines());
+        text.gauge(
+                "jangada_different_settings",
+                "The number of settings that the members must share, but do not",
+                backend.clusterView().settings().differences().size());
         writeLog(status);
         writeStore();
         writeDisk(status.disk());
