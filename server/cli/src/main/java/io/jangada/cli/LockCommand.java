@@ -24,8 +24,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Waits for a lock and runs COMMAND while it holds the lock. Without COMMAND, prints the key of the lock and"
                     + " holds it until Ctrl-C.",
-            "%nPut options before COMMAND. Its environment has ETCD_LOCK_KEY and ETCD_LOCK_REV. If the lock is lost,"
-                    + " for example because no server can be reached, COMMAND and its descendants get SIGTERM.%n"
+            "%nPut options before COMMAND. Its environment has ETCD_LOCK_KEY and ETCD_LOCK_REV. If no renewal"
+                    + " succeeds for two thirds of --ttl, COMMAND and its children get SIGTERM, and SIGKILL before the"
+                    + " lease can end.%n"
         },
         exitCodeList = {
             "0:without COMMAND: a signal released the lock",
@@ -56,12 +57,8 @@ final class LockCommand extends OwnerCommand {
             Map<String, String> environment = Map.of(
                     "ETCD_LOCK_KEY", held.getKey().toStringUtf8(),
                     "ETCD_LOCK_REV", Long.toString(held.getHeader().getRevision()));
-            OwnerProcess process = OwnerProcess.start(command, environment, lock);
-            if (!lock.outlives(process.onExit())) {
-                process.abort();
-                throw lost(name, " The command was stopped.");
-            }
-            return process.exitCode();
+            return OwnerProcess.run(command, environment, lock)
+                    .orElseThrow(() -> lost(name, " The command was stopped."));
         }
     }
 

@@ -4,7 +4,6 @@ import io.jangada.cli.client.ClientException;
 import io.jangada.cli.client.Ownership;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.ProcessExit;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
@@ -31,7 +30,7 @@ abstract class OwnerCommand extends ClientCommand {
             try {
                 acquire.accept(ownership);
                 out().flush();
-                boolean unused = ownership.outlives(new CompletableFuture<>());
+                ownership.awaitLoss();
                 throw lost(name, "");
             } catch (ClientException e) {
                 if (ownership.isClosed()) {
@@ -47,7 +46,7 @@ abstract class OwnerCommand extends ClientCommand {
     static ClientException lost(String name, String consequence) {
         return new ClientException(
                 ClientException.Kind.FAILED,
-                "Lost '" + name + "': its lease was revoked, or could not be renewed in time. Another client may own it"
-                        + " now." + consequence);
+                "Lost '" + name + "': its lease was revoked, or could not be renewed in time. Another client can own it"
+                        + " soon. Check the servers, or raise --ttl." + consequence);
     }
 }

@@ -1,19 +1,18 @@
 package io.jangada.cli.client;
 
+import java.util.concurrent.CountDownLatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** A lease that is renewed until the session is closed. Thread-safe. */
 final class LeaseSession implements AutoCloseable {
     private final ClusterClient client;
     private final long lease;
     private final long ttlNanos;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CountDownLatch ended = new CountDownLatch(1);
     /** Uses the client after the constructor, because that is not thread-safe. */
     private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "jangada-lease");
@@ -21,7 +20,11 @@ final class LeaseSession implements AutoCloseable {
         return thread;
     });
 
-    private volatile long endNanos;
+    /** The time at which the last successful grant or renewal was sent. The cluster counts from a later one. */
+    private volatile long renewedNanos;
+
+    /** True if the last {@link #timeLeft} has reported the lease as lost. */
+    private volatile boolean lost;
 
     /** Grants a lease. The session uses the client from now on. */
     LeaseSession(ClusterClient client, long ttlSeconds) {
@@ -31,8 +34,9 @@ final class LeaseSession implements AutoCloseable {
         var granted = client.grant(ttlSeconds);
         this.lease = granted.getID();
         this.ttlNanos = TimeUnit.SECONDS.toNanos(granted.getTTL());
-        this.endNanos = start + ttlNanos;
-        renewals.scheduleWithFixedDelay(this::renew, ttlNanos / 3, ttlNanos / 3, TimeUnit.NANOSECONDS);
+        this.renewedNanos = start;
+        // A silent server takes a third of the time, and the next one must answer before two thirds have passed.
+        renewals.scheduleWithFixedDelay(this::renew, ttlNanos / 6, ttlNanos / 6, TimeUnit.NANOSECONDS);
     }
 
     long lease() {
@@ -43,46 +47,61 @@ final class LeaseSession implements AutoCloseable {
         try {
             long start = System.nanoTime();
             if (client.keepAlive(lease, Duration.ofNanos(ttlNanos)).getTTL() > 0) {
-                endNanos = start + ttlNanos;
+                renewedNanos = start;
             } else {
-                ended.complete(null);
+                ended.countDown();
             }
         } catch (ClientException e) {
-            // The next renewal may succeed. If none does, the lease ends at endNanos.
+            // The next renewal may succeed. If none does, the time runs out.
         }
     }
 
-    /** Waits until the future completes. Returns false if the lease has ended or may have ended before. */
-    boolean outlives(CompletableFuture<?> work) throws InterruptedException {
-        CompletableFuture<?> either = CompletableFuture.anyOf(work, ended);
-        while (true) {
-            long left = endNanos - System.nanoTime();
-            if (left <= 0) {
-                return false;
+    /** Renews the lease at once if a renewal is overdue, as after an outage during the wait for a lock. */
+    void refresh() {
+        CompletableFuture<Void> renewal;
+        synchronized (this) {
+            if (renewals.isShutdown() || System.nanoTime() - renewedNanos < ttlNanos / 3) {
+                return;
             }
-            try {
-                either.get(left, TimeUnit.NANOSECONDS);
-                return !ended.isDone();
-            } catch (TimeoutException e) {
-                // The lease may have been renewed meanwhile.
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("the work failed", e.getCause());
-            }
+            renewal = CompletableFuture.runAsync(this::renew, renewals);
+        }
+        renewal.join();
+    }
+
+    /** Returns the times until two thirds and nine tenths of the lease have passed. */
+    TimeLeft timeLeft() {
+        long passedNanos = System.nanoTime() - renewedNanos;
+        TimeLeft left = ended.getCount() == 0
+                ? TimeLeft.NONE
+                : new TimeLeft(ttlNanos / 3 * 2 - passedNanos, ttlNanos / 10 * 9 - passedNanos);
+        lost = left.isLost();
+        return left;
+    }
+
+    /** Waits until the lease is {@linkplain TimeLeft#isLost lost}. */
+    void awaitLoss() throws InterruptedException {
+        for (TimeLeft left = timeLeft(); !left.isLost(); left = timeLeft()) {
+            boolean unused = ended.await(left.stopNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
-    /** Revokes the lease, which deletes its keys. If no server can be reached, the lease ends by its time to live. */
+    /**
+     * Revokes the lease, which deletes its keys. If no server can be reached, the lease ends by its time to live. So
+     * does a lost lease, because the exit of this process must not wait for a server.
+     */
     @Override
     public void close() {
         synchronized (this) {
             if (!renewals.isShutdown()) {
-                renewals.execute(this::revoke);
+                if (!lost) {
+                    renewals.execute(this::revoke);
+                }
                 renewals.shutdown();
             }
         }
         try {
             // The time limits of the calls end this wait earlier.
-            boolean unused = renewals.awaitTermination(1, TimeUnit.MINUTES);
+            boolean unused = renewals.awaitTermination(lost ? 0 : 1, TimeUnit.MINUTES);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

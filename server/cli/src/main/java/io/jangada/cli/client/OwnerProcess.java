@@ -1,136 +1,122 @@
 package io.jangada.cli.client;
 
+import io.jangada.cli.client.ProcessGuard.Order;
+import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
-/** A process that runs while this one owns a lock. */
+/** A command that runs while this process owns a lock. It has ended, with all its children, before the lease can. */
 public final class OwnerProcess {
-    private static final long POLL_NANOS = 50_000_000;
-    private static final long SCAN_MILLIS = 250;
-    private static final long SIGNAL_DELAY_NANOS = 1_000_000_000;
-    private static final long CLEANUP_NANOS = 30_000_000_000L;
+    private static final long STEP_MILLIS = 100;
 
-    private final Process process;
-    private final CompletableFuture<?> ended = new CompletableFuture<>();
-    volatile List<ProcessHandle> recent = List.of();
-    private volatile boolean aborted;
+    /** The time that children get after the exit of the command, so that {@code tee} can write its last lines. */
+    private static final long LINGER_NANOS = 1_000_000_000;
 
-    private OwnerProcess(Process process) {
-        this.process = process;
-    }
+    private final Supplier<TimeLeft> lease;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean stopping;
 
-    /** Starts a process. If a signal ends this process, it stops the other one first and then releases the lock. */
-    public static OwnerProcess start(List<String> command, Map<String, String> environment, Ownership lock) {
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().putAll(environment);
-        try {
-            OwnerProcess started = new OwnerProcess(builder.start());
-            Runtime.getRuntime()
-                    .addShutdownHook(new Thread(
-                            () -> {
-                                started.stop();
-                                lock.close();
-                            },
-                            "jangada-stop"));
-            Thread watcher = new Thread(started::watch, "jangada-descendants");
-            watcher.setDaemon(true);
-            watcher.start();
-            return started;
-        } catch (IOException e) {
-            throw new ClientException(ClientException.Kind.FAILED, "Cannot run the command: " + e.getMessage() + ".");
-        }
-    }
-
-    /** Remembers the descendants, because they cannot be found after a signal to the group has ended their parent. */
-    private void watch() {
-        try {
-            List<ProcessHandle> previous = List.of();
-            while (!process.waitFor(SCAN_MILLIS, TimeUnit.MILLISECONDS)) {
-                // A parent can end during a scan, so the previous scan counts too.
-                List<ProcessHandle> current = process.descendants().toList();
-                recent = Stream.concat(previous.stream(), current.stream()).toList();
-                previous = current;
-            }
-            // A shell reacts to a signal faster than the JVM. If no signal follows, the remaining ones are daemons.
-            long start = System.nanoTime();
-            while (runWithin(recent, start, SIGNAL_DELAY_NANOS)) {
-                LockSupport.parkNanos(this, POLL_NANOS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            var unused = process.onExit().join();
-            synchronized (this) {
-                recent = List.of();
-                ended.complete(null);
-            }
-        }
-    }
-
-    /** Completes after the process and a concurrent {@link #stop} have ended, so that the lock can be released. */
-    public CompletableFuture<?> onExit() {
-        return ended;
-    }
-
-    public int exitCode() {
-        return process.exitValue();
-    }
-
-    /** Like {@link #stop}, but signals the descendants at once, because the lock is lost. */
-    public void abort() {
-        aborted = true;
-        stop();
+    OwnerProcess(Supplier<TimeLeft> lease) {
+        this.lease = lease;
     }
 
     /**
-     * Sends SIGTERM to the process, which may handle it and finish its work. Then signals the remaining descendants,
-     * because a shell passes no signal on. Waits for the end of all. Orphans probably have received a signal to the
-     * process group, so they first get time to clean up.
+     * Runs a command. If a signal ends this process, it stops the command first and then releases the lock.
+     *
+     * @return the exit code of the command; empty if the lock was lost
      */
-    synchronized void stop() {
-        List<ProcessHandle> tree = withDescendants(List.of(process.toHandle()));
-        List<ProcessHandle> orphans =
-                recent.stream().filter(each -> !tree.contains(each)).toList();
-        List<ProcessHandle> running =
-                withDescendants(Stream.concat(tree.stream(), orphans.stream()).toList());
-        long start = System.nanoTime();
-        process.destroy();
-        while (!aborted && (process.isAlive() || runWithin(orphans, start, CLEANUP_NANOS))) {
-            running = afterPause(running);
+    public static OptionalInt run(List<String> command, Map<String, String> environment, Ownership lock)
+            throws InterruptedException {
+        OwnerProcess process = new OwnerProcess(lock::timeLeft);
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> {
+                            process.stop();
+                            lock.close();
+                        },
+                        "jangada-stop"));
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().putAll(environment);
+        return process.run(builder);
+    }
+
+    /** Runs the command, unless the lock is lost, and returns when all its processes have ended. Call this once. */
+    OptionalInt run(ProcessBuilder command) throws InterruptedException {
+        try {
+            if (lease.get().isLost()) {
+                return OptionalInt.empty();
+            }
+            return File.separatorChar == '/' ? runGuarded(command) : runOnWindows(command);
+        } catch (IOException e) {
+            throw new ClientException(ClientException.Kind.FAILED, "Cannot run the command: " + e.getMessage() + ".");
+        } finally {
+            ended.complete(null);
         }
-        running.stream().filter(each -> each.pid() != process.pid()).forEach(ProcessHandle::destroy);
-        while (!running.isEmpty()) {
-            running = afterPause(running);
+    }
+
+    /** Sends SIGTERM to all processes of the command, and waits for their end. Thread-safe. */
+    void stop() {
+        stopping = true;
+        ended.join();
+    }
+
+    private OptionalInt runGuarded(ProcessBuilder command) throws IOException, InterruptedException {
+        ProcessGuard guard = new ProcessGuard();
+        Process process;
+        boolean kept;
+        boolean inTime;
+        try {
+            process = command.command(guard.guarded(command.command())).start();
+            guard.watch(process.pid(), lease.get().killNanos());
+            kept = supervise(process, guard);
+        } finally {
+            inTime = guard.finish();
         }
-        var unused = process.onExit().join();
+        return kept && inTime ? OptionalInt.of(process.waitFor()) : OptionalInt.empty();
     }
 
-    private boolean runWithin(List<ProcessHandle> processes, long startNanos, long limitNanos) {
-        return System.nanoTime() - startNanos < limitNanos && processes.stream().anyMatch(this::runs);
+    /** Passes the time of the lease on until the guard exits. Returns false if the lock was lost meanwhile. */
+    private boolean supervise(Process process, ProcessGuard guard) throws InterruptedException {
+        boolean lost = false;
+        boolean signalled = false;
+        long aliveNanos = System.nanoTime();
+        while (guard.process().isAlive()) {
+            boolean runs = process.isAlive();
+            aliveNanos = runs ? System.nanoTime() : aliveNanos;
+            TimeLeft left = lease.get();
+            lost |= left.isLost();
+            if (!signalled && (lost || stopping || System.nanoTime() - aliveNanos > LINGER_NANOS)) {
+                signalled = true;
+                guard.send(Order.TERMINATE, left.killNanos());
+            } else {
+                guard.send(runs ? Order.WAIT : Order.DRAIN, left.killNanos());
+            }
+            boolean unused = (runs ? process : guard.process()).waitFor(STEP_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return !lost;
     }
 
-    private List<ProcessHandle> afterPause(List<ProcessHandle> running) {
-        LockSupport.parkNanos(this, POLL_NANOS);
-        return withDescendants(running);
-    }
-
-    /** Parents come first, so that a script does not react to the end of a program by starting the next one. */
-    private List<ProcessHandle> withDescendants(List<ProcessHandle> parents) {
-        return parents.stream()
-                .filter(this::runs)
-                .flatMap(parent -> Stream.concat(Stream.of(parent), parent.descendants()))
-                .distinct()
-                .toList();
-    }
-
-    /** In a container without an init process, an orphan remains as a zombie, which has no command. */
-    private boolean runs(ProcessHandle handle) {
-        return handle.isAlive()
-                && (handle.pid() == process.pid() || handle.info().command().isPresent());
+    /** Windows has neither sessions nor SIGTERM, and Java cannot create its job objects. */
+    private OptionalInt runOnWindows(ProcessBuilder command) throws IOException, InterruptedException {
+        Process process = command.start();
+        try {
+            while (!process.waitFor(STEP_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (stopping || lease.get().isLost()) {
+                    return OptionalInt.empty();
+                }
+            }
+            return OptionalInt.of(process.exitValue());
+        } finally {
+            List<ProcessHandle> descendants =
+                    process.isAlive() ? process.descendants().toList() : List.of();
+            process.destroyForcibly().onExit().join();
+            descendants.stream().filter(ProcessHandle::destroyForcibly).forEach(each -> each.onExit()
+                    .join());
+        }
     }
 }

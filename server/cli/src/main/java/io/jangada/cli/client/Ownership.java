@@ -1,10 +1,11 @@
 package io.jangada.cli.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.grpc.MethodDescriptor;
 import io.jangada.server.client.ServerEndpoint;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class Ownership implements AutoCloseable {
             answers.add(answer);
             return false;
         });
+        requireNonNull(session()).refresh();
         return answers.get(0);
     }
 
@@ -65,10 +67,13 @@ public final class Ownership implements AutoCloseable {
         return session;
     }
 
-    /** Waits until the future completes. Returns false if another process may have become the owner before. */
-    public boolean outlives(CompletableFuture<?> work) throws InterruptedException {
-        LeaseSession current = session();
-        return current != null && current.outlives(work);
+    TimeLeft timeLeft() {
+        return requireNonNull(session()).timeLeft();
+    }
+
+    /** Waits until the lease has ended, or has only a third of its time left. Call this after {@link #acquire}. */
+    public void awaitLoss() throws InterruptedException {
+        requireNonNull(session()).awaitLoss();
     }
 
     /** Returns whether {@link #close} was called. */
