@@ -3,16 +3,17 @@
 
 least_memory=256
 
-# Prints a size such as 512m, 2Gi or 1000000 (bytes). Fails if the text is no size.
+# Prints a size such as 512m, 1.5g, 2Gi or 1000000 (bytes). Fails if the text is no size. A file from Windows adds a CR.
 mebibytes() {
-  [[ $1 =~ ^([0-9]{1,18})(([kKmMgGtT])i?B?)?$ ]] || return 1
-  local number=$((10#${BASH_REMATCH[1]}))
-  case ${BASH_REMATCH[3]} in
+  [[ ${1%$'\r'} =~ ^([0-9]{1,18})((\.([0-9]{1,6}))?([kKmMgGtT])i?B?)?$ ]] || return 1
+  local number=$((10#${BASH_REMATCH[1]})) digits=${BASH_REMATCH[4]}000000
+  local millionths=$((10#${digits:0:6}))
+  case ${BASH_REMATCH[5]} in
     '') echo $((number >> 20)) ;;
     [kK]) echo $((number >> 10)) ;;
     [mM]) echo "$number" ;;
-    [gG]) echo $((number << 10)) ;;
-    [tT]) echo $((number << 20)) ;;
+    [gG]) echo $(((number << 10) + (millionths << 10) / 1000000)) ;;
+    [tT]) echo $(((number << 20) + (millionths << 20) / 1000000)) ;;
   esac
 }
 

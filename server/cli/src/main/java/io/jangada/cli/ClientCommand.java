@@ -112,20 +112,21 @@ abstract class ClientCommand implements Callable<Integer> {
     }
 
     private @Nullable UserLogin login() {
-        String text = user.isEmpty() ? Objects.requireNonNullElse(System.getenv(USER_VARIABLE), "") : user;
+        String text = PasswordInput.withoutMarks(
+                user.isEmpty() ? Objects.requireNonNullElse(System.getenv(USER_VARIABLE), "") : user);
         if (text.isEmpty()) {
             return null;
         }
         int colon = text.indexOf(':');
         return colon < 0
                 ? new UserLogin(text, password(text))
-                : new UserLogin(text.substring(0, colon), text.substring(colon + 1));
+                : new UserLogin(text.substring(0, colon), PasswordInput.withoutMarks(text.substring(colon + 1)));
     }
 
     private static String password(String name) {
         String variable = System.getenv(PASSWORD_VARIABLE);
         if (variable != null) {
-            return variable;
+            return PasswordInput.withoutMarks(variable);
         }
         throw new ConfigException("The password of " + name + " is missing. Set " + PASSWORD_VARIABLE + ".");
     }

@@ -41,7 +41,13 @@ final class PasswordInput {
         return typed == null ? "" : new String(typed);
     }
 
-    static String requireNotEmpty(String password) {
+    /** Removes a byte order mark and a final CR, which editors add to a file, and shells keep in its text. */
+    static String withoutMarks(String text) {
+        return text.replaceAll("^\\x{FEFF}|\\r\\z", "");
+    }
+
+    static String requireNotEmpty(String text) {
+        String password = withoutMarks(text);
         if (password.isEmpty()) {
             throw new ConfigException("The password is empty. Give one, or add the user with --no-password.");
         }

@@ -91,7 +91,7 @@ final class SnapshotConvertCommand implements Callable<Integer> {
     private static Map<String, String> read(Path file, ProgressLines progress) {
         List<String> lines;
         try {
-            lines = Files.readAllLines(file);
+            lines = PasswordInput.withoutMarks(Files.readString(file)).lines().toList();
         } catch (IOException e) {
             throw new ConfigException("cannot read " + file + " (--passwords). Check that it exists, that this user"
                     + " may read it, and that it is UTF-8 text");

@@ -121,7 +121,7 @@ class OperatorCommandsTest {
             run("role delete r");
             run("user delete app");
             assertThat(run("user list") + run("role list")).isEqualTo("root\n");
-            run(0, "new\n", "user passwd root --interactive=false");
+            run(0, "\uFEFFnew\r\n", "user passwd root --interactive=false");
             run("auth enable");
             assertThat(run("user get root --detail --user root:new")).contains("\t[, <open ended>");
             assertThat(run("auth status --user root:new")).startsWith("Authentication Status: true\n");

@@ -24,7 +24,7 @@ class UserOptionTest {
                 "role add a",
                 "role grant-permission a readwrite a b",
                 "user add root:pw:root",
-                "user add alice:pw:alice",
+                "user add alice:\uFEFFpw:alice\r",
                 "user grant-role alice a",
                 "auth enable")) {
             terminal.succeeds((command + " --endpoints=" + endpoint).split(" ", -1));
@@ -38,7 +38,7 @@ class UserOptionTest {
             cluster.awaitClientUrls();
             addUsers(terminal, cluster.endpoint(0));
             String alice = "--user=alice:pw:alice";
-            String root = "--user=root:pw:root";
+            String root = "--user=\uFEFFroot:pw:root\r";
             for (int i = 0; i < 3; i++) {
                 terminal.succeeds("put", "--endpoints=" + cluster.endpoint(i), alice, "a" + i, "1");
             }
@@ -59,7 +59,7 @@ class UserOptionTest {
             String backup = folder.resolve("backup").toString();
             assertThat(terminal.run("snapshot", "save", all, alice, backup)).isEqualTo(ExitCode.FAILED);
             terminal.succeeds("snapshot", "save", all, root, backup);
-            terminal.succeeds("status", all);
+            terminal.succeeds("status", all, alice);
             terminal.succeeds("transfer", all, root);
             terminal.succeeds("defrag", "--cluster", "--endpoints=" + cluster.endpoint(0), root);
             assertThat(terminal.out.toString().lines().filter(line -> line.startsWith("Finished defragmenting")))
