@@ -92,9 +92,6 @@ final class NewMemberOptions {
             flags.add("--cert-file " + files + ".crt --key-file " + files + ".key"
                     + (clientCertificates ? " --trusted-ca-file certs/ca.crt --client-cert-auth true" : ""));
         }
-        if (response.getStrictAuth()) {
-            flags.add("--strict-auth true");
-        }
         List<String> lines = new ArrayList<>(List.of(
                 "Member " + name + " (" + Long.toHexString(response.getId()) + ") has been added; " + role
                         + ". Start it with",

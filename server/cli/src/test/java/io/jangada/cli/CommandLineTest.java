@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.jangada.cli.output.StandardOutput;
 import io.jangada.ports.FreePorts;
 import io.jangada.server.command.ExitCode;
-import io.jangada.server.config.Setting;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,7 +18,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -192,16 +190,6 @@ class CommandLineTest {
     }
 
     @Test
-    void aNewMemberStartsWithTheStrictAuthOfItsCluster() throws Exception {
-        try (TestCluster cluster = new TestCluster(folder, 1, null, Map.of(Setting.STRICT_AUTH, "true"));
-                ServerSocket second = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            String peer = "--peer-url=http://127.0.0.1:" + second.getLocalPort();
-            succeeds("member", "replace", "--endpoints=" + cluster.endpoint(0), "n1", "n2", peer);
-            assertThat(out.toString()).containsPattern("\\\\\\R    --strict-auth true\\R");
-        }
-    }
-
-    @Test
     void membersAreChangedByNameAndId() throws Exception {
         try (TestCluster cluster = new TestCluster(folder, 2);
                 ServerSocket third = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -215,7 +203,6 @@ class CommandLineTest {
                             "Member n3 \\([0-9a-f]+\\) has been added; it votes when it has caught up. Start it with")
                     .contains("  jangada server --name n3 --initial-cluster-state existing", "n3=" + thirdUrl)
                     .contains("n1=" + cluster.peerUrl(0), "--listen-peer-urls " + thirdUrl)
-                    .doesNotContain("strict-auth")
                     .containsPattern("existing \\\\\\R    --initial-cluster ");
             succeeds("member", "list", endpoints);
             assertThat(out.toString())

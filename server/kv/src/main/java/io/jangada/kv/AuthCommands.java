@@ -23,6 +23,8 @@ final class AuthCommands {
     private static final int DELETE_ROLE = 11;
     private static final int GRANT_PERMISSION = 12;
     private static final int REVOKE_PERMISSION = 13;
+    private static final int UPGRADE = 14;
+    private static final int END_TOKEN = 15;
 
     private AuthCommands() {}
 
@@ -62,6 +64,13 @@ final class AuthCommands {
             texts(out, REVOKE_PERMISSION, revoke.role());
             out.bytes(revoke.key());
             out.bytes(revoke.rangeEnd());
+        } else if (request instanceof AuthRequest.Upgrade) {
+            out.octet(UPGRADE);
+        } else if (request instanceof AuthRequest.EndToken end) {
+            texts(out, END_TOKEN, end.user());
+            out.bytes(end.id());
+            out.number(end.expiresAt());
+            out.number(end.now());
         }
     }
 
@@ -88,6 +97,8 @@ final class AuthCommands {
             case DELETE_ROLE -> new AuthRequest.DeleteRole(text(in));
             case GRANT_PERMISSION -> new AuthRequest.GrantPermission(text(in), AuthRecords.readPermission(in));
             case REVOKE_PERMISSION -> new AuthRequest.RevokePermission(text(in), in.bytes(), in.bytes());
+            case UPGRADE -> new AuthRequest.Upgrade();
+            case END_TOKEN -> new AuthRequest.EndToken(text(in), in.bytes(), in.number(), in.number());
             default -> throw in.wrong("unknown change of users and roles, type " + kind);
         };
     }

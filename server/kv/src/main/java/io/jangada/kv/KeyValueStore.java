@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.model.Lease;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
@@ -359,16 +360,35 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
     }
 
     /**
-     * Checks that a user may change all keys of a lease. The work grows with the user's permissions, not with the
-     * number of keys. Thread-safe.
+     * Checks that a user may renew a lease. The work grows with the user's permissions, not with the number of keys.
+     * Thread-safe.
      *
      * @throws KvException with {@link KvError#PERMISSION_DENIED}
      */
     public void requireWritableLease(long id, Access user) {
         if (!user.isRoot()) {
             try (View view = generations.acquire()) {
-                LeaseTable.requireWritable(view.index(), id, user);
+                LeaseTable.requireWritable(view.index(), leases.find(id), user);
             }
+        }
+    }
+
+    /**
+     * Returns the IDs of the leases, without those of other users that have no key. Thread-safe.
+     *
+     * @throws KvException with {@link KvError#PERMISSION_DENIED} unless the user may read the keys of all leases
+     */
+    public List<Long> leasesFor(Access user) {
+        if (user.isRoot()) {
+            return leases.ids();
+        }
+        try (View view = generations.acquire()) {
+            return leases.ids().stream()
+                    .filter(id -> {
+                        Lease lease = leases.find(id);
+                        return lease != null && LeaseTable.isListed(view.index(), lease, user);
+                    })
+                    .toList();
         }
     }
 

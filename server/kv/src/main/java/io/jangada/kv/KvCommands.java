@@ -45,6 +45,7 @@ public final class KvCommands {
     private static final int STATE_CHECK = 10;
     private static final int AUTHORIZED = 11;
     private static final int AUTH_CHANGE = 12;
+    private static final int AUTHORIZED_WITH_TOKEN = 14;
 
     /**
      * The deepest nesting of transactions. It is more than {@link RequestRules#MAX_TXN_OPS} allows and safe for any
@@ -100,7 +101,8 @@ public final class KvCommands {
                     + ". Upgrade all nodes before a newer one becomes leader");
         }
         int kind = in.octet();
-        KvRequest request = kind == AUTHORIZED ? authorized(in) : request(in, kind, 0);
+        KvRequest request =
+                kind == AUTHORIZED || kind == AUTHORIZED_WITH_TOKEN ? authorized(in, kind) : request(in, kind, 0);
         if (request.content() instanceof RangeRequest) {
             throw in.wrong("a range request is not in a transaction");
         }
@@ -183,9 +185,13 @@ public final class KvCommands {
             out.number(report.member());
             out.number(report.hash());
         } else if (request instanceof AuthorizedRequest authorized) {
-            out.octet(AUTHORIZED);
+            Bytes token = authorized.token();
+            out.octet(token == null ? AUTHORIZED : AUTHORIZED_WITH_TOKEN);
             out.bytes(Bytes.of(authorized.user()));
             out.number(authorized.since());
+            if (token != null) {
+                out.bytes(token);
+            }
             if (depth > 0 || authorized.request() instanceof AuthorizedRequest) {
                 throw new IllegalArgumentException("only a whole request can have a user");
             }
@@ -290,10 +296,11 @@ public final class KvCommands {
         };
     }
 
-    private static AuthorizedRequest authorized(CommandReader in) {
+    private static AuthorizedRequest authorized(CommandReader in, int kind) {
         String user = in.bytes().toString();
         long since = in.number();
-        return new AuthorizedRequest(user, since, request(in, in.octet(), 0));
+        Bytes token = kind == AUTHORIZED ? null : in.bytes();
+        return new AuthorizedRequest(user, since, token, request(in, in.octet(), 0));
     }
 
     private static AlarmChangeRequest alarmChange(CommandReader in) {

@@ -55,6 +55,11 @@ class KvCommandsTest {
                 Arguments.of("01 0a 00 01 61 ac02", new StateMarkRequest(Bytes.of("a"), 300)),
                 Arguments.of("01 0a 01 ac02 05 ffffffffffffffffff01", new StateReportRequest(300, 5, -1)),
                 Arguments.of("01 0b 01 75 ac02 01 00 01 61 01 62 00", new AuthorizedRequest("u", 300, plainPut())),
+                Arguments.of(
+                        "01 0e 01 75 ac02 01 74 01 00 01 61 01 62 00",
+                        new AuthorizedRequest("u", 300, Bytes.of("t"), plainPut())),
+                Arguments.of("01 0c 0e", new AuthRequest.Upgrade()),
+                Arguments.of("01 0c 0f 01 75 01 74 ac02 05", new AuthRequest.EndToken("u", Bytes.of("t"), 300, 5)),
                 Arguments.of("01 0c 01 01 6b", new AuthRequest.Enable(Bytes.of("k"))),
                 Arguments.of("01 0c 02", new AuthRequest.Disable()),
                 Arguments.of("01 0c 03 01 6b", new AuthRequest.SetTokenKey(Bytes.of("k"))),

@@ -2,6 +2,7 @@ package io.jangada.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.ReleaseGate;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Clock;
@@ -326,11 +327,7 @@ public final class JangadaServer implements AutoCloseable {
                 requests,
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
-                new AccessControl(
-                        store,
-                        tokens(),
-                        config.security().clients().identifiesUsers(),
-                        config.security().strictAuth()),
+                new AccessControl(store, tokens(), config.security().clients().identifiesUsers(), (ReleaseGate) node),
                 config.limits(),
                 budget,
                 config.timing(),

@@ -42,7 +42,7 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
         DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(backend.node(), backend.store());
         LeaseExpiry.begin(backend, timers.get());
         new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), config.history()).begin();
-        new TokenUpkeep(backend.access().tokens(), requests, timers.get()).begin();
+        new TokenUpkeep(backend.access(), requests, timers.get()).begin();
         backend.rebuild().begin(timers.get()).thenRun(() -> {
             new DivergenceCheck(backend, timers.get(), backend.readPool().wholeStore())
                     .begin()

@@ -26,15 +26,14 @@ class MemberAccessTest {
     @Test
     @Tag("slow")
     void aMemberJoinsAndAnswersOnlyUsersAndOnlyWithItsData(@TempDir Path folder) throws Exception {
-        try (TestServers servers = new TestServers(folder, 2, Map.of(Setting.STRICT_AUTH, "true"))) {
+        try (TestServers servers = new TestServers(folder, 2, Map.of())) {
             servers.start(0, Map.of(Setting.INITIAL_CLUSTER, "n1=" + servers.peerUrl(0)));
             String first = servers.address(0);
             post(first, "/v3/kv/put", "{'key':'a2V5'}", "");
             post(first, "/v3/auth/user/add", "{'name':'root','password':'secret'}", "");
             post(first, "/v3/auth/user/grant", "{'user':'root','role':'root'}", "");
             post(first, "/v3/auth/enable", "{}", "");
-            String root = post(first, "/v3/auth/authenticate", "{'name':'root','password':'secret'}", "")
-                    .replaceAll("(?s).*\"token\":\"([^\"]*).*", "$1");
+            String root = logIn(first);
             post(first, "/v3/cluster/member/add", "{'peerURLs':['" + servers.peerUrl(1) + "']}", root);
             servers.start(1, Map.of(Setting.INITIAL_CLUSTER_STATE, "existing"));
             String second = servers.address(1);
@@ -53,6 +52,10 @@ class MemberAccessTest {
             while (!post(second, "/console/api/cluster", "{}", root).contains("LEADER")) {
                 Thread.sleep(50);
             }
+
+            String ended = logIn(first);
+            assertThat(post(second, "/v3/auth/logout", "{}", ended)).doesNotContain("etcdserver:");
+            assertThat(post(first, "/v3/kv/put", "{'key':'a2V5'}", ended)).contains("invalid auth token");
 
             servers.stop(1, 0);
             servers.start(1);
@@ -74,6 +77,11 @@ class MemberAccessTest {
                     .contains("no leader")
                     .doesNotContain("header");
         }
+    }
+
+    private String logIn(String address) throws Exception {
+        return post(address, "/v3/auth/authenticate", "{'name':'root','password':'secret'}", "")
+                .replaceAll("(?s).*\"token\":\"([^\"]*).*", "$1");
     }
 
     private String post(String address, String path, String body, String token) throws Exception {

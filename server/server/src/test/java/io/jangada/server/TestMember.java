@@ -1,5 +1,6 @@
 package io.jangada.server;
 
+import java.util.concurrent.CompletableFuture;
 import io.jangada.api.ClusterId;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Timing;
@@ -58,7 +59,11 @@ public final class TestMember implements AutoCloseable {
                 requests,
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 new ReadPool(1, 1),
-                new AccessControl(store, Tokens.of(TokenSettings.simple(second), budget), true, false),
+                new AccessControl(
+                        store,
+                        Tokens.of(TokenSettings.simple(second), budget),
+                        true,
+                        () -> CompletableFuture.completedFuture(true)),
                 new ServerLimits(
                         second,
                         second,

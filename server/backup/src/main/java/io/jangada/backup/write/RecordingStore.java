@@ -54,7 +54,8 @@ public final class RecordingStore extends ForwardingStateMachine<KvResponse> imp
     /** With this key, a reader of the archive could identify as any user. A restored cluster creates another one. */
     private static KvRequest withoutTokenKey(KvRequest request) {
         if (request instanceof AuthorizedRequest authorized) {
-            return new AuthorizedRequest(authorized.user(), authorized.since(), withoutTokenKey(authorized.request()));
+            return new AuthorizedRequest(
+                    authorized.user(), authorized.since(), authorized.token(), withoutTokenKey(authorized.request()));
         }
         if (request instanceof AuthRequest.Enable) {
             return new AuthRequest.Enable(Bytes.EMPTY);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.read.ArchiveReplay;
@@ -322,7 +323,12 @@ final class ArchiveWriterTest extends WithRigs {
         long since = requireNonNull(leader.store.auth().users().get("root")).since();
         rig.commit(new AuthorizedRequest("root", since, ArchiveRig.putOf("a", "1", 0)));
         rig.commit(new AuthorizedRequest("root", since, ArchiveRig.putOf("b", "1", 0)));
-        rig.commit(new AuthorizedRequest("root", since, ArchiveRig.putOf("a", "2", 0)));
+        rig.commit(AuthorizedRequest.ofServer(new AuthRequest.Upgrade()));
+        rig.commit(AuthorizedRequest.ofServer(new AuthRequest.EndToken("root", Bytes.of("ended"), 9, 1)));
+        Bytes token = Bytes.of("token");
+        rig.commit(new AuthorizedRequest("root", since, token, new AuthRequest.AddRole("r")));
+        rig.commit(new AuthorizedRequest("root", since, token, new LeaseGrantRequest(7, 100)));
+        rig.commit(new AuthorizedRequest("root", since, token, ArchiveRig.putOf("a", "2", 0)));
         rig.commit(AuthorizedRequest.ofServer(new CompactRequest(rig.revision(), false)));
         leader.awaitArchived();
 
@@ -333,6 +339,10 @@ final class ArchiveWriterTest extends WithRigs {
             KeyHistory.Query query = new KeyHistory.Query(Bytes.of("a"), Bytes.EMPTY, Instant.EPOCH);
             KeyHistory.run(replay, rig.timeline().spans().get(0), query, lines::add);
             assertThat(replay.store().auth().isEnabled()).isTrue();
+            assertThat(replay.store().auth().endedTokens()).hasSize(1);
+            assertThat(replay.store().leases().find(7))
+                    .isEqualTo(leader.store.leases().find(7))
+                    .hasFieldOrPropertyWithValue("owner", -1L);
             assertThat(replay.store().auth().settings().tokenKey()).isEqualTo(Bytes.EMPTY);
         }
         assertThat(lines)

@@ -1,5 +1,6 @@
 package io.jangada.kv.auth;
 
+import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
@@ -16,14 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Access {
     /** Permits everything. */
-    public static final Access ALL = new Access(true, KeyRanges.of(List.of()), KeyRanges.of(List.of()));
+    public static final Access ALL = new Access(true, 0, KeyRanges.of(List.of()), KeyRanges.of(List.of()));
 
     private final boolean root;
+    private final long user;
     private final KeyRanges readable;
     private final KeyRanges writable;
 
-    private Access(boolean root, KeyRanges readable, KeyRanges writable) {
+    private Access(boolean root, long user, KeyRanges readable, KeyRanges writable) {
         this.root = root;
+        this.user = user;
         this.readable = readable;
         this.writable = writable;
     }
@@ -41,6 +44,7 @@ public final class Access {
         }
         return new Access(
                 false,
+                user.number(),
                 KeyRanges.of(all.stream()
                         .filter(permission -> permission.type().reads())
                         .toList()),
@@ -72,6 +76,16 @@ public final class Access {
      */
     public boolean mayWriteAll(Function<Bytes, @Nullable Bytes> ceiling) {
         return root || writable.containsAll(ceiling);
+    }
+
+    /** Returns whether the user may read all keys of a sorted set, which is given as for {@link #mayWriteAll}. */
+    public boolean mayReadAll(Function<Bytes, @Nullable Bytes> ceiling) {
+        return root || readable.containsAll(ceiling);
+    }
+
+    /** Returns whether the user may use a lease while it has no key. */
+    public boolean owns(Lease lease) {
+        return root || lease.owner() == Lease.NO_OWNER || lease.owner() == user;
     }
 
     /** Throws {@link KvException} with {@link KvError#PERMISSION_DENIED} unless the condition holds. */

@@ -14,14 +14,19 @@ import java.util.TreeMap;
 
 /** Computes the state after a change. The rules, their order and the errors are those of etcd. */
 public final class AuthChanges {
+    /** A user keeps this many records of expired tokens, because an idle watch outlives its token. */
+    private static final int KEPT_LOGOUTS = 100;
+
     private final AuthState before;
     private final SortedMap<String, User> users;
     private final SortedMap<String, Role> roles;
+    private SortedMap<Bytes, EndedToken> endedTokens;
 
     private AuthChanges(AuthState before) {
         this.before = before;
         this.users = new TreeMap<>(before.users());
         this.roles = new TreeMap<>(before.roles());
+        this.endedTokens = before.endedTokens();
     }
 
     /**
@@ -39,21 +44,55 @@ public final class AuthChanges {
         }
         if (request instanceof AuthRequest.SetTokenKey key) {
             boolean needed = before.isEnabled() && before.settings().tokenKey().isEmpty();
-            return needed ? changes.withSettings(new Settings(true, before.revision(), key.tokenKey())) : before;
+            return needed ? changes.withSettings(true, before.revision(), key.tokenKey()) : before;
         }
         if (request instanceof AuthRequest.ExtendTokens tokens) {
             return changes.extend(tokens);
+        }
+        if (request instanceof AuthRequest.Upgrade) {
+            return before.settings().upgraded() ? before : changes.upgrade();
+        }
+        if (request instanceof AuthRequest.EndToken end) {
+            return before.settings().upgraded() ? changes.endToken(end) : before;
         }
         boolean changed = isForRoles(request) ? changes.changeRoles(request) : changes.changeUsers(request);
         return changed ? changes.finish(before.isEnabled(), before.settings().tokenKey()) : before;
     }
 
     private AuthState finish(boolean enabled, Bytes tokenKey) {
-        return withSettings(new Settings(enabled, revision(), tokenKey));
+        return withSettings(enabled, revision(), tokenKey);
     }
 
-    private AuthState withSettings(Settings settings) {
-        return new AuthState(settings, users, roles, settings.tokenKey().isEmpty() ? new TreeMap<>() : before.tokens());
+    private AuthState withSettings(boolean enabled, long revision, Bytes tokenKey) {
+        Settings settings =
+                new Settings(enabled, revision, tokenKey, before.settings().upgraded());
+        return new AuthState(
+                settings, users, roles, tokenKey.isEmpty() ? new TreeMap<>() : before.tokens(), endedTokens);
+    }
+
+    /** The users get negative numbers, because a later user gets the revision of its creation. */
+    private AuthState upgrade() {
+        long number = 0;
+        for (User user : before.users().values()) {
+            users.put(user.name(), new User(user.name(), user.passwordHash(), user.since(), user.roles(), --number));
+        }
+        Settings settings = new Settings(
+                before.isEnabled(), before.revision(), before.settings().tokenKey(), true);
+        return new AuthState(settings, users, roles, before.tokens(), endedTokens);
+    }
+
+    private AuthState endToken(AuthRequest.EndToken request) {
+        User user = user(request.user());
+        boolean many = before.logoutsOf(user).count() >= KEPT_LOGOUTS;
+        removeLogouts(user, many ? request.now() : Long.MIN_VALUE);
+        endedTokens.put(request.id(), new EndedToken(user.number(), request.expiresAt()));
+        return new AuthState(before.settings(), users, roles, before.tokens(), endedTokens);
+    }
+
+    /** Continues with a copy of the logouts, without those of this user whose tokens had expired at this time. */
+    private void removeLogouts(User user, long now) {
+        endedTokens = new TreeMap<>(endedTokens);
+        endedTokens.values().removeIf(token -> token.user() == user.number() && token.expiresAt() <= now);
     }
 
     /** Returns the revision after this change. */
@@ -72,7 +111,7 @@ public final class AuthChanges {
         if (!root.isRoot()) {
             throw new KvException(KvError.ROOT_ROLE_MISSING);
         }
-        return withSettings(new Settings(true, before.revision(), request.tokenKey()));
+        return withSettings(true, before.revision(), request.tokenKey());
     }
 
     private AuthState extend(AuthRequest.ExtendTokens request) {
@@ -81,7 +120,7 @@ public final class AuthChanges {
         if (before.isEnabled()) {
             request.ids().forEach(id -> tokens.merge(id, request.expiresAt(), Math::max));
         }
-        return new AuthState(before.settings(), users, roles, tokens);
+        return new AuthState(before.settings(), users, roles, tokens, endedTokens);
     }
 
     private static boolean isForRoles(AuthRequest request) {
@@ -95,14 +134,16 @@ public final class AuthChanges {
         if (request instanceof AuthRequest.AddUser add) {
             check(!add.name().isEmpty(), KvError.USER_EMPTY);
             check(!users.containsKey(add.name()), KvError.USER_EXISTS);
-            users.put(add.name(), new User(add.name(), add.passwordHash(), revision(), List.of()));
+            long number = before.settings().upgraded() ? revision() : 0;
+            users.put(add.name(), new User(add.name(), add.passwordHash(), revision(), List.of(), number));
         } else if (request instanceof AuthRequest.DeleteUser delete) {
             check(!isRootInUse(delete.name()), KvError.INVALID_AUTH_MANAGEMENT);
-            check(users.remove(delete.name()) != null, KvError.USER_NOT_FOUND);
+            removeLogouts(user(delete.name()), Long.MAX_VALUE);
+            users.remove(delete.name());
         } else if (request instanceof AuthRequest.ChangePassword change) {
             User user = user(change.name());
             String hash = user.passwordHash().isEmpty() ? "" : change.passwordHash();
-            users.put(user.name(), new User(user.name(), hash, revision(), user.roles()));
+            users.put(user.name(), new User(user.name(), hash, revision(), user.roles(), user.number()));
         } else if (request instanceof AuthRequest.GrantRole grant) {
             return grantRole(grant);
         } else if (request instanceof AuthRequest.RevokeRole revoke) {

@@ -1,5 +1,6 @@
 package io.jangada.kv.auth;
 
+import java.util.stream.Stream;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.Bytes;
@@ -27,8 +28,14 @@ public final class AuthState {
      *
      * @param revision increases with each change of users, roles and permissions
      * @param tokenKey the key with which the members sign tokens; empty if there is none
+     * @param upgraded whether the state records the owners of leases, and logouts. Release 0.7.0 cannot read them
      */
-    public record Settings(boolean enabled, long revision, Bytes tokenKey) {
+    public record Settings(boolean enabled, long revision, Bytes tokenKey, boolean upgraded) {
+        /** Creates settings that release 0.7.0 can read. */
+        public Settings(boolean enabled, long revision, Bytes tokenKey) {
+            this(enabled, revision, tokenKey, false);
+        }
+
         /** Does not contain the key. */
         @Override
         public String toString() {
@@ -46,20 +53,32 @@ public final class AuthState {
     private final SortedMap<String, User> users;
     private final SortedMap<String, Role> roles;
     private final SortedMap<Bytes, Long> tokens;
+    private final SortedMap<Bytes, EndedToken> endedTokens;
     private final long heapBytes;
     /** The permissions of users that have sent requests. Soft, because each user has a copy of each of its roles. */
     private final Map<String, SoftReference<Access>> accesses = new ConcurrentHashMap<>();
+
+    /** Creates a state without logouts. Do not modify the maps after this call. */
+    public AuthState(
+            Settings settings,
+            SortedMap<String, User> users,
+            SortedMap<String, Role> roles,
+            SortedMap<Bytes, Long> tokens) {
+        this(settings, users, roles, tokens, new TreeMap<>());
+    }
 
     /** Creates a state. Do not modify the maps after this call. */
     public AuthState(
             Settings settings,
             SortedMap<String, User> users,
             SortedMap<String, Role> roles,
-            SortedMap<Bytes, Long> tokens) {
+            SortedMap<Bytes, Long> tokens,
+            SortedMap<Bytes, EndedToken> endedTokens) {
         this.settings = settings;
         this.users = Collections.unmodifiableSortedMap(users);
         this.roles = Collections.unmodifiableSortedMap(roles);
         this.tokens = Collections.unmodifiableSortedMap(tokens);
+        this.endedTokens = Collections.unmodifiableSortedMap(endedTokens);
         this.heapBytes = users.values().stream().mapToLong(AuthState::bytesOf).sum()
                 + roles.values().stream().mapToLong(AuthState::bytesOf).sum();
     }
@@ -129,6 +148,16 @@ public final class AuthState {
     /** Returns the tokens whose validity was extended, with its end in seconds since 1970. */
     public SortedMap<Bytes, Long> tokens() {
         return tokens;
+    }
+
+    /** Returns the tokens that a logout has ended, by their IDs. */
+    public SortedMap<Bytes, EndedToken> endedTokens() {
+        return endedTokens;
+    }
+
+    /** Returns the recorded logouts of a user. */
+    public Stream<EndedToken> logoutsOf(User user) {
+        return endedTokens.values().stream().filter(token -> token.user() == user.number());
     }
 
     /**

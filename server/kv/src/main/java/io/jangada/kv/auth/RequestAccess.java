@@ -46,12 +46,23 @@ public final class RequestAccess {
         if (!authorized.isOfServer()) {
             User user = state.users().get(authorized.user());
             Access access = state.accessOf(authorized.user());
-            if (user == null || access == null || user.since() != authorized.since()) {
+            if (user == null
+                    || access == null
+                    || user.since() != authorized.since()
+                    || mayHaveEnded(state, user, authorized)) {
                 throw new KvException(KvError.OLD_CREDENTIALS);
             }
             check(access, authorized.request(), leaseKeys);
         }
         return authorized.request();
+    }
+
+    /** A member that has not applied the upgrade names no token. It repeats the request after it has caught up. */
+    private static boolean mayHaveEnded(AuthState state, User user, AuthorizedRequest request) {
+        Bytes token = request.token();
+        return token == null
+                ? state.logoutsOf(user).findAny().isPresent()
+                : state.endedTokens().containsKey(token);
     }
 
     /** Returns whether only servers create such a request, or whether a client without a user may cause it too. */

@@ -9,14 +9,21 @@ import java.util.List;
  *     identify with a certificate
  * @param since the revision at which the user got this password; changes if a user is deleted and added again
  * @param roles the names of the roles in order
+ * @param number identifies the user as the owner of leases. A user who is deleted and added again gets another one. It
+ *     is 0 until the state is {@linkplain AuthState.Settings#upgraded upgraded}
  */
-public record User(String name, String passwordHash, long since, List<String> roles) {
+public record User(String name, String passwordHash, long since, List<String> roles, long number) {
     public User {
         roles = List.copyOf(roles);
     }
 
+    /** Creates a user without a number. */
+    public User(String name, String passwordHash, long since, List<String> roles) {
+        this(name, passwordHash, since, roles, 0);
+    }
+
     User withRoles(List<String> newRoles) {
-        return new User(name, passwordHash, since, newRoles);
+        return new User(name, passwordHash, since, newRoles, number);
     }
 
     /** Returns whether the user has the role that permits everything. */

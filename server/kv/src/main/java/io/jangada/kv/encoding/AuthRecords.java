@@ -1,5 +1,6 @@
 package io.jangada.kv.encoding;
 
+import io.jangada.kv.auth.EndedToken;
 import io.jangada.kv.auth.AuthState.Settings;
 import io.jangada.kv.auth.Role;
 import io.jangada.kv.auth.User;
@@ -14,6 +15,7 @@ import java.util.List;
  */
 public final class AuthRecords {
     private static final int ENABLED = 1;
+    private static final int UPGRADED = 2;
 
     private AuthRecords() {}
 
@@ -47,7 +49,7 @@ public final class AuthRecords {
     /** Encodes the settings without the key for tokens, which has a record of its own. */
     public static byte[] encode(Settings settings) {
         return CommandWriter.encode(out -> {
-            out.octet(settings.enabled() ? ENABLED : 0);
+            out.octet((settings.enabled() ? ENABLED : 0) | (settings.upgraded() ? UPGRADED : 0));
             out.number(settings.revision());
         });
     }
@@ -55,7 +57,8 @@ public final class AuthRecords {
     /** Decodes settings. */
     public static Settings settings(byte[] record, Bytes tokenKey) {
         CommandReader in = new CommandReader(record);
-        return new Settings(in.flags(ENABLED) != 0, in.number(), tokenKey);
+        int flags = in.flags(ENABLED | UPGRADED);
+        return new Settings((flags & ENABLED) != 0, in.number(), tokenKey, (flags & UPGRADED) != 0);
     }
 
     /** Encodes a user without the name, which is part of the record's key. */
@@ -65,6 +68,9 @@ public final class AuthRecords {
             out.number(user.since());
             out.number(user.roles().size());
             user.roles().forEach(role -> out.bytes(Bytes.of(role)));
+            if (user.number() != 0) {
+                out.number(user.number());
+            }
         });
     }
 
@@ -78,7 +84,7 @@ public final class AuthRecords {
         for (int i = 0; i < count; i++) {
             roles.add(in.bytes().toString());
         }
-        return new User(name, passwordHash, since, roles);
+        return new User(name, passwordHash, since, roles, in.hasMore() ? in.number() : 0);
     }
 
     /** Encodes the permissions of a role. */
@@ -108,5 +114,19 @@ public final class AuthRecords {
     /** Decodes the end of a token's validity. */
     public static long expiry(byte[] record) {
         return new CommandReader(record).number();
+    }
+
+    /** Encodes a logout. */
+    public static byte[] encode(EndedToken token) {
+        return CommandWriter.encode(out -> {
+            out.number(token.user());
+            out.number(token.expiresAt());
+        });
+    }
+
+    /** Decodes a logout. */
+    public static EndedToken endedToken(byte[] record) {
+        CommandReader in = new CommandReader(record);
+        return new EndedToken(in.number(), in.number());
     }
 }

@@ -62,6 +62,10 @@ public final class CommandReader {
         return bytes;
     }
 
+    public boolean hasMore() {
+        return position < command.length;
+    }
+
     public void end() {
         if (position != command.length) {
             throw wrong((command.length - position) + " extra bytes follow the command");

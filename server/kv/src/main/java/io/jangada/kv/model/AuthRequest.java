@@ -40,6 +40,17 @@ public sealed interface AuthRequest extends KvRequest {
         }
     }
 
+    /** Starts to record the owners of leases, and logouts. Release 0.7.0 cannot read this request or its effects. */
+    record Upgrade() implements AuthRequest {}
+
+    /**
+     * Ends a token. Has no effect before an {@link Upgrade}.
+     *
+     * @param expiresAt a time at which the token has certainly expired, in seconds since 1970
+     * @param now the time at which the request was created
+     */
+    record EndToken(String user, Bytes id, long expiresAt, long now) implements AuthRequest {}
+
     /** Adds a user. Without a password, {@code passwordHash} is empty. */
     record AddUser(String name, String passwordHash) implements AuthRequest {
         /** Does not contain the hash. */

@@ -5,5 +5,13 @@ package io.jangada.kv.model;
  *
  * @param ttlSeconds the time between the last renewal and the end
  * @param renewedAt the index of the log entry that granted the lease or renewed it last
+ * @param owner the number of the user who granted the lease, or {@link #NO_OWNER}
  */
-public record Lease(long id, long ttlSeconds, long renewedAt) {}
+public record Lease(long id, long ttlSeconds, long renewedAt, long owner) {
+    public static final long NO_OWNER = 0;
+
+    /** Creates a lease without an owner. */
+    public Lease(long id, long ttlSeconds, long renewedAt) {
+        this(id, ttlSeconds, renewedAt, NO_OWNER);
+    }
+}

@@ -1,5 +1,6 @@
 package io.jangada.kv.mvcc;
 
+import io.jangada.kv.auth.User;
 import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthChanges;
 import io.jangada.kv.auth.AuthState;
@@ -96,7 +97,10 @@ public final class ApplyBatch implements AutoCloseable {
     public KvResponse apply(long index, long term, KvRequest request) {
         KvResponse response;
         try {
-            response = execute(index, auth.isEnabled() ? admit(request) : request.content());
+            KvRequest content = auth.isEnabled() ? admit(request) : request.content();
+            response = content instanceof LeaseGrantRequest grant
+                    ? grant(grant, index, ownerOf(request))
+                    : execute(index, content);
         } catch (KvException e) {
             response = new KvResponse.Refused(meta.revision(), e.error());
         }
@@ -109,9 +113,9 @@ public final class ApplyBatch implements AutoCloseable {
         Set<Long> checked = new HashSet<>();
         return RequestAccess.admit(auth, request, (lease, checkKey) -> {
             if (checked.add(lease)) {
-                // This has the same result as a check of each key.
+                // This checks each key, and the owner.
                 Access user = auth.accessOf(((AuthorizedRequest) request).user());
-                LeaseTable.requireWritable(draft.index(), lease, Objects.requireNonNull(user));
+                LeaseTable.requireWritable(draft.index(), lease(lease), Objects.requireNonNull(user));
             }
         });
     }
@@ -138,11 +142,6 @@ public final class ApplyBatch implements AutoCloseable {
         if (request instanceof RangeRequest range) {
             KvException.throwIf(RangeRead.check(range, meta));
             return RangeRead.outline(meta.revision());
-        }
-        if (request instanceof LeaseGrantRequest grant) {
-            Lease lease = LeaseTable.grant(overlay, grant, lease(grant.id()) != null, index);
-            leases.put(lease.id(), lease);
-            return new KvResponse.LeaseGrant(meta.revision(), lease.id(), lease.ttlSeconds());
         }
         if (request instanceof LeaseRenewRequest renew) {
             return renew(renew, index);
@@ -190,13 +189,27 @@ public final class ApplyBatch implements AutoCloseable {
         return changed.renewedAt() == 0 ? null : changed;
     }
 
+    /** Users have no numbers before the upgrade, so members of release 0.7.0 get the same lease. */
+    private long ownerOf(KvRequest request) {
+        User user = auth.isEnabled() && request instanceof AuthorizedRequest authorized
+                ? auth.users().get(authorized.user())
+                : null;
+        return user == null ? Lease.NO_OWNER : user.number();
+    }
+
+    private KvResponse grant(LeaseGrantRequest request, long index, long owner) {
+        Lease lease = LeaseTable.grant(overlay, request, lease(request.id()) != null, index, owner);
+        leases.put(lease.id(), lease);
+        return new KvResponse.LeaseGrant(meta.revision(), lease.id(), lease.ttlSeconds());
+    }
+
     private KvResponse renew(LeaseRenewRequest request, long index) {
         postponesLeases |= request.ids().isEmpty();
         List<Long> ttl = new ArrayList<>(request.ids().size());
         for (Long id : request.ids()) {
             Lease lease = lease(id);
             if (lease != null) {
-                leases.put(id, new Lease(id, lease.ttlSeconds(), index));
+                leases.put(id, new Lease(id, lease.ttlSeconds(), index, lease.owner()));
             }
             ttl.add(lease == null ? 0 : lease.ttlSeconds());
         }

@@ -26,7 +26,8 @@ public final class AuthTable {
                 AuthRecords.settings(settings, tokenKey == null ? Bytes.EMPTY : Bytes.wrap(tokenKey)),
                 all(keyspace, RecordKeys.USER, Bytes::toString, AuthRecords::user),
                 all(keyspace, RecordKeys.ROLE, Bytes::toString, AuthRecords::role),
-                all(keyspace, RecordKeys.TOKEN, id -> id, (id, record) -> AuthRecords.expiry(record)));
+                all(keyspace, RecordKeys.TOKEN, id -> id, (id, record) -> AuthRecords.expiry(record)),
+                all(keyspace, RecordKeys.ENDED_TOKEN, id -> id, (id, record) -> AuthRecords.endedToken(record)));
     }
 
     private static <K, V> SortedMap<K, V> all(
@@ -46,7 +47,7 @@ public final class AuthTable {
         if (before == after) {
             return;
         }
-        Meta.requireFormat(overlay, Meta.FORMAT_WITH_USERS);
+        Meta.requireFormat(overlay, after.settings().upgraded() ? Meta.FORMAT_OF_0_8 : Meta.FORMAT_WITH_USERS);
         overlay.put(RecordKeys.AUTH, AuthRecords.encode(after.settings()));
         Bytes tokenKey = after.settings().tokenKey();
         if (tokenKey.isEmpty()) {
@@ -57,6 +58,13 @@ public final class AuthTable {
         writeAll(overlay, RecordKeys.USER, Bytes::of, before.users(), after.users(), AuthRecords::encode);
         writeAll(overlay, RecordKeys.ROLE, Bytes::of, before.roles(), after.roles(), AuthRecords::encode);
         writeAll(overlay, RecordKeys.TOKEN, id -> id, before.tokens(), after.tokens(), AuthRecords::encode);
+        writeAll(
+                overlay,
+                RecordKeys.ENDED_TOKEN,
+                id -> id,
+                before.endedTokens(),
+                after.endedTokens(),
+                AuthRecords::encode);
     }
 
     private static <K, V> void writeAll(

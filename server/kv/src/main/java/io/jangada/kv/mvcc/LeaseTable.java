@@ -1,5 +1,7 @@
 package io.jangada.kv.mvcc;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import io.jangada.kv.auth.Access;
 import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.Cursor;
@@ -23,10 +25,14 @@ public final class LeaseTable {
     private static final int RENEWED_AT = 8;
     static final int BYTES = 16;
 
+    /** A lease without an owner lacks this field. */
+    private static final int OWNER = 16;
+
     private LeaseTable() {}
 
     private static Lease decode(long id, byte[] record) {
-        return new Lease(id, RecordKeys.getLong(record, TTL), RecordKeys.getLong(record, RENEWED_AT));
+        long owner = record.length < OWNER + Long.BYTES ? Lease.NO_OWNER : RecordKeys.getLong(record, OWNER);
+        return new Lease(id, RecordKeys.getLong(record, TTL), RecordKeys.getLong(record, RENEWED_AT), owner);
     }
 
     /** Returns all leases. */
@@ -58,13 +64,36 @@ public final class LeaseTable {
         }
     }
 
-    /** Throws {@link KvException} unless the user may change all keys that are attached to this lease. */
-    public static void requireWritable(Index index, long id, Access user) {
-        boolean permitted = user.mayWriteAll(from -> {
-            Row row = index.ofLease(id, from).next();
-            return row == null ? null : row.key();
-        });
+    /**
+     * Throws {@link KvException} unless the user may revoke or renew a lease, or attach a key to it. That needs the
+     * permission to change all its keys or, if it has none, the ownership.
+     */
+    public static void requireWritable(Index index, @Nullable Lease lease, Access user) {
+        boolean permitted =
+                lease == null || (user.mayWriteAll(keysOf(index, lease)) && !isHidden(index, lease, user));
         KvException.throwIf(permitted ? null : KvError.PERMISSION_DENIED);
+    }
+
+    /**
+     * Returns whether the list of leases shows this one to the user.
+     *
+     * @throws KvException unless the user may read all its keys, as in etcd
+     */
+    public static boolean isListed(Index index, Lease lease, Access user) {
+        KvException.throwIf(user.mayReadAll(keysOf(index, lease)) ? null : KvError.PERMISSION_DENIED);
+        return !isHidden(index, lease, user);
+    }
+
+    private static boolean isHidden(Index index, Lease lease, Access user) {
+        return !user.owns(lease) && index.ofLease(lease.id()).next() == null;
+    }
+
+    /** Returns a function that finds the first key of the lease from its argument on. */
+    private static Function<Bytes, @Nullable Bytes> keysOf(Index index, Lease lease) {
+        return from -> {
+            Row row = index.ofLease(lease.id(), from).next();
+            return row == null ? null : row.key();
+        };
     }
 
     /**
@@ -72,7 +101,7 @@ public final class LeaseTable {
      *
      * @throws KvException if the ID is 0 or in use, or if the time to live is too long
      */
-    static Lease grant(Overlay overlay, LeaseGrantRequest request, boolean idInUse, long index) {
+    static Lease grant(Overlay overlay, LeaseGrantRequest request, boolean idInUse, long index, long owner) {
         if (request.id() == 0) {
             throw new KvException(KvError.LEASE_NOT_FOUND);
         }
@@ -83,7 +112,7 @@ public final class LeaseTable {
             throw new KvException(KvError.LEASE_EXISTS);
         }
         Meta.requireFormat(overlay, Meta.FORMAT_WITH_LEASES);
-        return new Lease(request.id(), Math.max(1, request.ttlSeconds()), index);
+        return new Lease(request.id(), Math.max(1, request.ttlSeconds()), index, owner);
     }
 
     /** Adds the records of changed leases, and deletes those of revoked ones (entry 0). */
@@ -92,9 +121,12 @@ public final class LeaseTable {
             if (lease.renewedAt() == 0) {
                 batch.delete(RecordKeys.lease(lease.id()));
             } else {
-                byte[] record = new byte[BYTES];
+                byte[] record = new byte[lease.owner() == Lease.NO_OWNER ? BYTES : OWNER + Long.BYTES];
                 RecordKeys.putLong(record, TTL, lease.ttlSeconds());
                 RecordKeys.putLong(record, RENEWED_AT, lease.renewedAt());
+                if (lease.owner() != Lease.NO_OWNER) {
+                    RecordKeys.putLong(record, OWNER, lease.owner());
+                }
                 batch.put(RecordKeys.lease(lease.id()), record);
             }
         });

@@ -15,8 +15,8 @@ import java.util.Arrays;
  *       {@code 51 revision slot} its value.
  *   <li>Only in a stream: {@code 10 key} is the current version of a key; {@code 20 escaped-key revision sub} the
  *       version that an event replaced; {@code 30 revision sub} the event; {@code 41 id key} a key of a lease.
- *   <li>In both: {@code 40 id} is a lease; {@code 42 type member} an alarm; {@code 43} to {@code 47} are the settings
- *       of authentication, users, roles, the key for tokens, and tokens whose validity was extended.
+ *   <li>In both: {@code 40 id} is a lease; {@code 42 type member} an alarm; {@code 43} to {@code 48} are the settings
+ *       of authentication, users, roles, the key for tokens, tokens whose validity was extended, and logouts.
  * </ul>
  *
  * <p>A user key inside a longer key is escaped so that the order is kept: 00 becomes 00 FF, and 00 01 marks the end.
@@ -41,6 +41,7 @@ public final class RecordKeys {
     public static final byte ROLE = 0x45;
     static final byte[] TOKEN_KEY = {0x46};
     static final byte TOKEN = 0x47;
+    static final byte ENDED_TOKEN = 0x48;
     private static final byte ROW = 0x50;
     private static final byte VALUE = 0x51;
     private static final int POSITION_BYTES = 12;
@@ -58,7 +59,7 @@ public final class RecordKeys {
     /** Returns whether this record is part of the state of the key-value store, and not about its storage. */
     static boolean isData(byte[] recordKey) {
         byte type = recordKey[0];
-        return type == CURRENT || type == HISTORY || type == EVENT || (type >= LEASE && type <= TOKEN);
+        return type == CURRENT || type == HISTORY || type == EVENT || (type >= LEASE && type <= ENDED_TOKEN);
     }
 
     /** Returns whether the key of a {@linkplain #isData data record} has all the fields of its type. */
@@ -224,7 +225,7 @@ public final class RecordKeys {
 
     /** Returns the first key after all records of a stream. */
     static byte[] storeEnd() {
-        return new byte[] {TOKEN + 1};
+        return new byte[] {ENDED_TOKEN + 1};
     }
 
     public static byte[] leasedKey(long id, Bytes key) {

@@ -91,9 +91,9 @@ public final class StateReader {
             throw damaged("it does not start with the marker of such a snapshot");
         }
         int version = in.readInt();
-        if (version < Meta.FIRST_FORMAT || version > Meta.FORMAT_WITH_USERS) {
+        if (version < Meta.FIRST_FORMAT || version > Meta.FORMAT_OF_0_8) {
             throw new IOException("the snapshot of the key-value store has format version " + version
-                    + ", but this program reads only versions up to " + Meta.FORMAT_WITH_USERS
+                    + ", but this program reads only versions up to " + Meta.FORMAT_OF_0_8
                     + ". Start the newer program that wrote it");
         }
         return version;

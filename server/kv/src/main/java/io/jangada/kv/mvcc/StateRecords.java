@@ -39,6 +39,7 @@ public final class StateRecords {
     /** Passes on the records of a backup. */
     public void sendBackup() throws IOException {
         sendUpTo(RecordKeys.TOKEN_KEY);
+        sendStored(new byte[] {RecordKeys.ENDED_TOKEN}, RecordKeys.storeEnd());
     }
 
     /** Passes on all records before this key. Keeps one value in memory. */

@@ -26,7 +26,9 @@ public final class StateWriter {
 
     /** Writes everything in this view. Flushes the stream but does not close it. */
     public static void write(View view, OutputStream target) throws IOException {
-        write(view, target, RecordKeys.storeEnd());
+        StateWriter writer = begin(view, target);
+        new StateRecords(view, writer::record).sendUpTo(RecordKeys.storeEnd());
+        writer.end();
     }
 
     /**
@@ -34,14 +36,13 @@ public final class StateWriter {
      * everyone who can read the backup could identify as any user.
      */
     public static void writeBackup(View view, OutputStream target) throws IOException {
-        write(view, target, RecordKeys.TOKEN_KEY);
+        StateWriter writer = begin(view, target);
+        new StateRecords(view, writer::record).sendBackup();
+        writer.end();
     }
 
-    private static void write(View view, OutputStream target, byte[] end) throws IOException {
-        int version = Meta.streamVersionOf(view.records().get(RecordKeys.STREAM_VERSION));
-        StateWriter writer = begin(target, version, view.meta());
-        new StateRecords(view, writer::record).sendUpTo(end);
-        writer.end();
+    private static StateWriter begin(View view, OutputStream target) throws IOException {
+        return begin(target, Meta.streamVersionOf(view.records().get(RecordKeys.STREAM_VERSION)), view.meta());
     }
 
     /** Starts a stream with this format version. Add the records in the order of their keys. */

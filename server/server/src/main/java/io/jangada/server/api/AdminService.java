@@ -1,5 +1,9 @@
 package io.jangada.server.api;
 
+import io.jangada.server.auth.Logouts;
+import io.jangada.server.auth.Caller;
+import io.jangada.etcd.admin.LogoutResponse;
+import io.jangada.etcd.admin.LogoutRequest;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.DiskStatus;
@@ -63,6 +67,8 @@ import org.jspecify.annotations.Nullable;
  * advice.
  */
 final class AdminService extends AdminGrpc.AdminImplBase {
+    private final Backend backend;
+    private final Commands commands;
     private final RaftNode<?> node;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
@@ -76,7 +82,9 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final IndexQuota quota;
     private final @Nullable ArchiveThreads archive;
 
-    AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits, KeyUsage usage) {
+    AdminService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits, KeyUsage usage) {
+        this.backend = backend;
+        this.commands = commands;
         this.node = backend.node();
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
@@ -104,6 +112,12 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         if (archive != null) {
             state.setArchive(describe(archive.status()));
         }
+        Membership.Builder members = describe(raft.membership()).toBuilder();
+        if (!backend.rebuild().mayAnswer() && !access.state().isEnabled()) {
+            // This member may not know yet that the caller needs a user. The other fields are in its metrics too.
+            members.getMembersBuilderList()
+                    .forEach(member -> member.clearPeerUrls().clearClientUrls());
+        }
         return state.setHeader(headers.at(0, status))
                 .setRole(clusterView.isLearner() ? "LEARNER" : raft.role().name())
                 .setLeader(raft.leader().value())
@@ -112,12 +126,27 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .setCommitIndex(raft.commitIndex())
                 .setAppliedIndex(status.appliedIndex())
                 .setSnapshotIndex(raft.snapshotIndex())
-                .setMembership(describe(raft.membership()))
+                .setMembership(members)
                 .setDisk(describe(status.disk()))
                 .setVersion(ProductVersion.CURRENT.number())
                 .setIndexBytes(store.indexBytes())
                 .setIndexLimitBytes(quota.limitBytes())
                 .build();
+    }
+
+    @Override
+    public void logout(LogoutRequest request, StreamObserver<LogoutResponse> observer) {
+        UnaryCall<LogoutResponse> call = UnaryCall.begin("logout", observer, limits);
+        call.step(() -> {
+            access.requireUser(call.caller());
+            call.replyAfter(
+                    commands.readBarrier(call)
+                            .thenApplyAsync(index -> Logouts.of(call.caller(), access), call.eventLoop())
+                            .thenCompose(end -> commands.propose(end, Caller.SERVER, call.eventLoop())),
+                    ended -> LogoutResponse.newBuilder()
+                            .setHeader(headers.at(ended.revision()))
+                            .build());
+        });
     }
 
     @Override
@@ -201,7 +230,6 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setHeader(headers.at(0))
                     .setId(subject.value())
                     .setMembership(describe(now))
-                    .setStrictAuth(access.isStrict())
                     .build());
         });
     }

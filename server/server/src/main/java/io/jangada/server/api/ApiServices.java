@@ -120,7 +120,8 @@ public final class ApiServices implements GrpcServices.Source {
             case ClusterGrpc.SERVICE_NAME -> checked(new ClusterService(backend, headers, calls).bindService());
             case MaintenanceGrpc.SERVICE_NAME ->
                 checked(new MaintenanceService(backend, headers, commands, calls).bindService());
-            case AdminGrpc.SERVICE_NAME -> checked(new AdminService(backend, headers, calls, usage).bindService());
+            case AdminGrpc.SERVICE_NAME ->
+                checked(new AdminService(backend, headers, commands, calls, usage).bindService());
             case WatchGrpc.SERVICE_NAME -> checked(new WatchService(backend, headers, streams).bindService());
             case LeaseGrpc.SERVICE_NAME ->
                 checked(new LeaseService(backend, headers, commands, calls, streams).bindService());

@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import io.jangada.server.auth.AuthUpgrade;
 import com.google.protobuf.MessageLite;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.rpc.AuthDisableRequest;
@@ -70,6 +71,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private final AccessControl access;
     private final Passwords passwords;
     private final Logins logins;
+    private final AuthUpgrade upgrade;
+    private final long upgradeNanos;
     private final LeaderWatch watch;
     private final EtcdHeaders headers;
     private final Commands commands;
@@ -81,6 +84,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         this.passwords =
                 new Passwords(backend.readPool().dedicated(), backend.requests().clock()::nanoTime, backend.budget());
         this.logins = new Logins(access, passwords);
+        this.upgrade = new AuthUpgrade(access, backend.requests());
+        this.upgradeNanos = backend.timing().electionTimeoutMinNanos() / 2;
         this.watch = backend.watch();
         this.headers = headers;
         this.commands = commands;
@@ -125,9 +130,6 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> observer) {
         read("auth status", observer, (state, caller) -> {
-            if (!access.isStrict()) {
-                access.requireRoot(caller);
-            }
             return AuthStatusResponse.newBuilder()
                     .setHeader(header())
                     .setEnabled(state.isEnabled())
@@ -262,11 +264,16 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> observer) {
-        change(
-                "auth enable",
-                observer,
-                () -> new AuthRequest.Enable(AccessControl.newTokenKey()),
-                header -> AuthEnableResponse.newBuilder().setHeader(header).build());
+        UnaryCall<AuthEnableResponse> call = UnaryCall.begin("auth enable", observer, limits);
+        call.step(() -> {
+            access.requireRoot(call.caller());
+            // The upgrade comes first, so that already the first lease has an owner.
+            execute(
+                    call,
+                    upgrade.attemptWithin(upgradeNanos, call.eventLoop())
+                            .thenApply(attempted -> new AuthRequest.Enable(AccessControl.newTokenKey())),
+                    header -> AuthEnableResponse.newBuilder().setHeader(header).build());
+        });
     }
 
     @Override

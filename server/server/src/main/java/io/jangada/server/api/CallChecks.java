@@ -42,7 +42,7 @@ final class CallChecks implements ServerInterceptor {
     /** Returns whether this request gets an answer while the store is being rebuilt. It shows the progress. */
     boolean needsNoStore(Object request) {
         return (request instanceof StatusRequest || request instanceof StateRequest)
-                && !backend.access().isStrict();
+                && access.errorFor("etcdserverpb.Maintenance/Status", "") == null;
     }
 
     /** Returns why the state of the store rejects a message of the current call, or null if it is allowed. */

@@ -117,12 +117,9 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
         UnaryCall<LeaseLeasesResponse> call = UnaryCall.begin("lease list", observer, limits);
         read(call, meter -> {
-            if (access.isStrict()) {
-                access.requireRoot(call.caller());
-            }
             LeaseLeasesResponse.Builder response =
                     LeaseLeasesResponse.newBuilder().setHeader(headers.at(store.revision()));
-            for (long id : store.leases().ids()) {
+            for (long id : store.leasesFor(access.accessOf(call.caller()))) {
                 meter.accept(0);
                 response.addLeases(LeaseStatus.newBuilder().setID(id));
             }
@@ -163,7 +160,12 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         public void handle(LeaseKeepAliveRequest request) {
             long id = request.getID();
             checkAccess(request);
-            CompletableFuture<Renewal> renewing = commands.renew(id, eventLoop());
+            CompletableFuture<Renewal> renewing = isUnknownToUser(id)
+                    ? backend.requests()
+                            .sharedBarrier(limits.requestTimeout(), eventLoop())
+                            .thenRunAsync(() -> checkAccess(request), eventLoop())
+                            .thenCompose(checked -> commands.renew(id, eventLoop()))
+                    : commands.renew(id, eventLoop());
             pending++;
             charge().addUntil(renewing, RENEWAL_BYTES);
             renewing.whenComplete((renewal, failure) -> inOrder(() -> {
@@ -181,7 +183,14 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             }));
         }
 
-        /** As in etcd, each renewal needs the permission to write all keys of the lease. */
+        /** A member that lags lacks a new lease. It must not renew it for a user before it knows the owner. */
+        private boolean isUnknownToUser(long id) {
+            return permission != null
+                    && !permission.access().isRoot()
+                    && store.leases().find(id) == null;
+        }
+
+        /** Each renewal needs the permission to write all keys of the lease or, if it has none, the ownership. */
         @Override
         public void checkAccess(LeaseKeepAliveRequest request) {
             if (permission == null) {

@@ -1,5 +1,6 @@
 package io.jangada.server.auth;
 
+import io.jangada.api.internal.ReleaseGate;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthState;
@@ -24,19 +25,18 @@ public final class AccessControl {
     private final KeyValueStore store;
     private final Tokens tokens;
     private final boolean certificates;
-    private final boolean strict;
+    private final ReleaseGate releases;
 
     /** @param certificates whether the common name of a client certificate is the name of a user */
-    public AccessControl(KeyValueStore store, Tokens tokens, boolean certificates, boolean strict) {
+    public AccessControl(KeyValueStore store, Tokens tokens, boolean certificates, ReleaseGate releases) {
         this.store = store;
         this.tokens = tokens;
         this.certificates = certificates;
-        this.strict = strict;
+        this.releases = releases;
     }
 
-    /** Returns the setting {@code strict-auth}. */
-    public boolean isStrict() {
-        return strict;
+    ReleaseGate releases() {
+        return releases;
     }
 
     public Tokens tokens() {
@@ -77,7 +77,7 @@ public final class AccessControl {
         if (token != null) {
             TokenClaims claims = tokens.check(token, state, caller.age());
             User user = claims == null ? null : state.users().get(claims.user());
-            if (claims == null || user == null) {
+            if (claims == null || user == null || isLoggedOut(caller, state)) {
                 throw new ServerException(ServerError.INVALID_TOKEN);
             }
             if (!claims.areCurrent(user)) {
@@ -94,6 +94,21 @@ public final class AccessControl {
             throw new KvException(KvError.PERMISSION_DENIED);
         }
         return user;
+    }
+
+    /** Returns whether a logout has ended the token of a caller. The token must have been valid at some time. */
+    boolean isLoggedOut(Caller caller, AuthState state) {
+        return !state.endedTokens().isEmpty() && state.endedTokens().containsKey(tokenIdOf(caller));
+    }
+
+    private Bytes tokenIdOf(Caller caller) {
+        String token = caller.token();
+        return token == null ? Bytes.EMPTY : tokens.idOf(token);
+    }
+
+    /** Returns the current permissions of a caller. */
+    public Access accessOf(Caller caller) {
+        return accessOf(caller, store.auth());
     }
 
     private Access accessOf(Caller caller, AuthState state) {
@@ -153,7 +168,8 @@ public final class AccessControl {
         }
         User user = userOf(caller, state);
         RequestAccess.check(accessOf(user.name(), state), request, lease -> List.of());
-        return new AuthorizedRequest(user.name(), user.since(), request);
+        Bytes token = state.settings().upgraded() ? tokenIdOf(caller) : null;
+        return new AuthorizedRequest(user.name(), user.since(), token, request);
     }
 
     /**

@@ -15,8 +15,9 @@ public final class CallAccess {
     private static final Set<String> CHECKED_BY_SERVICE = Set.of(
             "etcdserverpb.KV", "etcdserverpb.Watch", "etcdserverpb.Auth", "v3lockpb.Lock", "v3electionpb.Election");
 
-    /** These methods need a user only with {@code strict-auth}. */
-    private static final Set<String> OF_CLUSTER_STATE = Set.of(
+    private static final Set<String> FOR_ANY_USER = Set.of(
+            "etcdserverpb.Lease/LeaseTimeToLive",
+            "etcdserverpb.Lease/LeaseLeases",
             "etcdserverpb.Cluster/MemberList",
             "etcdserverpb.Maintenance/Status",
             "etcdserverpb.Maintenance/Alarm",
@@ -26,6 +27,7 @@ public final class CallAccess {
             "etcdserverpb.Lease/LeaseGrant",
             "etcdserverpb.Lease/LeaseKeepAlive",
             "etcdserverpb.Lease/LeaseRevoke",
+            "jangada.admin.Admin/Logout",
             "jangada.admin.Admin/Usage");
 
     private final AccessControl access;
@@ -36,15 +38,11 @@ public final class CallAccess {
 
     /** Returns why the current call of this method is rejected, or null if it is allowed. */
     public @Nullable Status errorFor(String method, String service) {
-        if (CHECKED_BY_SERVICE.contains(service)
-                || CHECKED_BY_METHOD.contains(method)
-                || (OF_CLUSTER_STATE.contains(method) && !access.isStrict())) {
+        if (CHECKED_BY_SERVICE.contains(service) || CHECKED_BY_METHOD.contains(method)) {
             return null;
         }
         try {
-            if (OF_CLUSTER_STATE.contains(method)
-                    || method.equals("etcdserverpb.Lease/LeaseTimeToLive")
-                    || (method.equals("etcdserverpb.Lease/LeaseLeases") && !access.isStrict())) {
+            if (FOR_ANY_USER.contains(method)) {
                 access.requireUser(Caller.current());
             } else {
                 access.requireRoot(Caller.current());

@@ -1,5 +1,9 @@
 package io.jangada.server.auth;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.kv.model.Bytes;
+import java.util.HexFormat;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
@@ -21,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * JSON Web Tokens with the claims of etcd ({@code username}, {@code revision}, {@code exp}, {@code nbf}) and the
- * optional claim {@code credential}. All members have the same keys, so each accepts the tokens of the others and of
- * etcd.
+ * optional claims {@code credential} and {@code jti}. All members have the same keys, so each accepts the tokens of the
+ * others and of etcd.
  */
 final class JwtTokens implements Tokens {
     private static final int MAX_CHECKED = 10_000;
@@ -96,6 +100,8 @@ final class JwtTokens implements Tokens {
         content.setClaim("username", claims.user());
         content.setClaim("revision", claims.revision());
         content.setClaim("exp", now() + ttlSeconds);
+        // Otherwise, a logout would end all tokens that the user got in the same second.
+        content.setGeneratedJwtId();
         if (claims.credential() != null) {
             content.setClaim("credential", claims.credential());
         }
@@ -155,6 +161,20 @@ final class JwtTokens implements Tokens {
                 new TokenClaims(user, (long) revision.doubleValue(), claims.getStringClaimValue("credential")),
                 notBefore == null ? Long.MIN_VALUE : notBefore.getValue(),
                 expiresAt == null ? Long.MAX_VALUE : expiresAt.getValue());
+    }
+
+    /** The signature is left out, because a client can turn it into another valid one. */
+    @Override
+    public Bytes idOf(String token) {
+        return Bytes.wrap(HexFormat.of()
+                .parseHex(TextDigest.of(token.substring(0, token.lastIndexOf('.')))
+                        .hex()));
+    }
+
+    @Override
+    public AuthRequest.EndToken end(String token, String user) {
+        return new AuthRequest.EndToken(
+                user, idOf(token), requireNonNull(parse(token)).expiresAt(), now());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.jangada.server.auth;
 
+import java.util.Random;
+import java.util.Arrays;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.Bytes;
@@ -48,17 +50,14 @@ final class SimpleTokens implements Tokens {
     private final long validSeconds;
     private final InstantSource clock;
     private final ClientBudget budget;
-    private final SecureRandom random = new SecureRandom();
+    private final Random random;
     private final Set<Bytes> used = ConcurrentHashMap.newKeySet();
 
-    SimpleTokens(Duration ttl, ClientBudget budget) {
-        this(ttl, InstantSource.system(), budget);
-    }
-
-    SimpleTokens(Duration ttl, InstantSource clock, ClientBudget budget) {
+    SimpleTokens(Duration ttl, InstantSource clock, Random random, ClientBudget budget) {
         this.ttlSeconds = ttl.toSeconds();
         this.validSeconds = ttlSeconds + Math.max(1, ttlSeconds / 2);
         this.clock = clock;
+        this.random = random;
         this.budget = budget;
     }
 
@@ -133,10 +132,24 @@ final class SimpleTokens implements Tokens {
         }
         // Only an extension removes expired tokens, so one is always possible.
         int free = Math.max(1, MAX_EXTENDED - state.tokens().size());
-        if (left <= ttlSeconds && used.size() < Math.min(free, MAX_EXTENSIONS) && used.add(id)) {
+        if (left <= ttlSeconds
+                && used.size() < Math.min(free, MAX_EXTENSIONS)
+                && !state.endedTokens().containsKey(id)
+                && used.add(id)) {
             budget.addShared(USED_BYTES);
         }
         return true;
+    }
+
+    @Override
+    public Bytes idOf(String token) {
+        return Bytes.wrap(Arrays.copyOf(Base64.getUrlDecoder().decode(token), ID_BYTES));
+    }
+
+    /** Another member can still extend the token until it has applied the change. */
+    @Override
+    public AuthRequest.EndToken end(String token, String user) {
+        return new AuthRequest.EndToken(user, idOf(token), now() + 2 * validSeconds, now());
     }
 
     @Override

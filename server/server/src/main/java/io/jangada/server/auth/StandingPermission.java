@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The permission of a call that lasts: a watch, a stream of renewals, or the wait for a lock. It outlives the token of
- * the client, but ends when the user loses the permission, gets another password or is deleted. The constructors throw
- * as the methods of {@link AccessControl} do. Thread-safe.
+ * the client, but ends when the user logs out, loses the permission, gets another password or is deleted. The
+ * constructors throw as the methods of {@link AccessControl} do. Thread-safe.
  */
 public final class StandingPermission {
     private final AccessControl control;
@@ -63,7 +63,7 @@ public final class StandingPermission {
             }
         }
         User current = state.users().get(user.name());
-        if (current == null || current.since() != user.since()) {
+        if (current == null || current.since() != user.since() || control.isLoggedOut(caller, state)) {
             throw new KvException(KvError.OLD_CREDENTIALS);
         }
         return AccessControl.accessOf(user.name(), state);

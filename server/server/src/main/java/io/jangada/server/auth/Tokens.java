@@ -1,5 +1,9 @@
 package io.jangada.server.auth;
 
+import java.time.InstantSource;
+import java.security.SecureRandom;
+import java.util.Random;
+import io.jangada.kv.model.Bytes;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
@@ -14,7 +18,14 @@ public interface Tokens {
     /** Returns the type of tokens that the settings request. Reads the files with the keys. */
     static Tokens of(TokenSettings settings, ClientBudget budget) {
         TokenSettings.Jwt jwt = settings.jwt();
-        return jwt == null ? new SimpleTokens(settings.ttl(), budget) : JwtTokens.of(jwt, settings.ttl(), budget);
+        return jwt == null
+                ? simple(settings.ttl(), InstantSource.system(), new SecureRandom(), budget)
+                : JwtTokens.of(jwt, settings.ttl(), budget);
+    }
+
+    /** Returns simple tokens, whose IDs come from this source. */
+    static Tokens simple(Duration ttl, InstantSource clock, Random ids, ClientBudget budget) {
+        return new SimpleTokens(ttl, clock, ids, budget);
     }
 
     /** Returns a change that the cluster needs before this member can issue tokens. */
@@ -34,6 +45,12 @@ public interface Tokens {
      */
     @Nullable
     TokenClaims check(String token, AuthState state, Duration age);
+
+    /** Returns the ID of a token that has passed {@link #check}. All spellings of the token have this ID. */
+    Bytes idOf(String token);
+
+    /** Returns the change that ends a token of this user, which has passed {@link #check}. */
+    AuthRequest.EndToken end(String token, String user);
 
     /** Returns a change that extends the validity of the tokens that clients have used on this member. */
     Optional<AuthRequest> extension();

@@ -114,7 +114,6 @@ public final class ConfigReader {
                         offline ? null : tls.peers(listenPeers, advertisedPeer),
                         tls.allowedPeers(),
                         tokens(),
-                        isTrue(Setting.STRICT_AUTH),
                         console(listeners, advertised)),
                 new StorageSettings(
                         number(Setting.SNAPSHOT_COUNT),
@@ -203,6 +202,9 @@ public final class ConfigReader {
     }
 
     private TokenSettings tokens() {
+        if (given(Setting.STRICT_AUTH) && !isTrue(Setting.STRICT_AUTH)) {
+            throw invalid(Setting.STRICT_AUTH, "authentication is always strict. Remove this setting");
+        }
         Duration simpleTtl = Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL));
         return parse(Setting.AUTH_TOKEN, text(Setting.AUTH_TOKEN), text -> TokenSettings.parse(text, simpleTtl));
     }

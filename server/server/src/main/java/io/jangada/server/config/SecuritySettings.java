@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param peers how connections to other members use TLS; null if they do not
  * @param allowedPeers the names of which the certificate of another member must have one
  * @param tokens the tokens with which users identify
- * @param strictAuth whether the state of the cluster needs a user too
  * @param console who may use the console
  */
 public record SecuritySettings(
@@ -17,5 +16,4 @@ public record SecuritySettings(
         @Nullable PeerTlsSettings peers,
         AllowedNames allowedPeers,
         TokenSettings tokens,
-        boolean strictAuth,
         ConsoleSettings console) {}

@@ -122,10 +122,7 @@ public enum Setting {
             "Tokens of users: simple, or jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m."),
     AUTH_TOKEN_TTL("auth-token-ttl", "SECONDS", "300", "Seconds without a request after which simple tokens expire."),
     STRICT_AUTH(
-            "strict-auth",
-            "true|false",
-            "false",
-            "Whether members, status and alarms need a user, and the list of leases root, as in etcd 3.7."),
+            "strict-auth", "true|false", "true", "Has no effect: authentication is always strict. false is an error."),
     PEER_CERT_FILE(
             "peer-cert-file",
             "FILE",

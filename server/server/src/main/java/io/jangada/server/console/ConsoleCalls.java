@@ -37,6 +37,7 @@ final class ConsoleCalls {
             Map.entry("status", "etcdserverpb.Maintenance/Status"),
             Map.entry("backup", "etcdserverpb.Maintenance/Snapshot"),
             Map.entry("login", "etcdserverpb.Auth/Authenticate"),
+            Map.entry("logout", "jangada.admin.Admin/Logout"),
             Map.entry("role", "etcdserverpb.Auth/RoleGet"),
             Map.entry("state", "jangada.admin.Admin/State"),
             Map.entry("usage", "jangada.admin.Admin/Usage"),
@@ -159,10 +160,8 @@ final class ConsoleCalls {
 
     /** Checks that the caller may see the members, and returns the token that they demand. */
     private @Nullable String tokenForMembers(Caller caller) {
-        if (!backend.access().isStrict()) {
-            return null;
-        }
-        access().requireUser(caller);
+        // If this member does not know yet that a user is needed, the others refuse its questions.
+        backend.access().requireUser(caller);
         return caller.token();
     }
 

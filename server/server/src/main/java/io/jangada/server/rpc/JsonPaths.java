@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The paths of the JSON gateway after their prefix, with the gRPC methods that they call. They are those of etcd. */
+/** The paths of the JSON gateway after their prefix, with their gRPC methods. All but the logout are those of etcd. */
 final class JsonPaths {
     private static final Map<String, String> METHODS = methods();
 
@@ -46,6 +46,7 @@ final class JsonPaths {
                 "etcdserverpb.Auth",
                 "add=RoleAdd get=RoleGet list=RoleList delete=RoleDelete grant=RoleGrantPermission"
                         + " revoke=RoleRevokePermission");
+        add(all, "auth", "jangada.admin.Admin", "logout=Logout");
         add(all, "lock", "v3lockpb.Lock", "lock=Lock unlock=Unlock");
         add(
                 all,

@@ -107,10 +107,13 @@ export async function logIn(name, password) {
   await refreshSession();
 }
 
+/** Forgets the token at once. The promise fails if the cluster has not ended it. */
 export function logOut() {
+  const ended = call('logout');
   sessionStorage.removeItem('token');
   session = {authentication: true, nodes: session.nodes};
   sessionEvents.dispatchEvent(new Event('change'));
+  return ended;
 }
 
 /** Sends a command such as `/n1/stop` to `jangada dev`, or none. Returns the state of each process by its name. */

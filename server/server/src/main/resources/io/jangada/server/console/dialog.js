@@ -1,5 +1,5 @@
 // Dialogs that ask for a confirmation, and the notice of the result.
-import {logIn} from './api.js';
+import {logIn, logOut} from './api.js';
 import {button, h, hint} from './dom.js';
 
 let noticeTimer;
@@ -63,5 +63,8 @@ export function askForLogin() {
 }
 
 /** Returns the content of a view that needs a user. */
+export const endSession = () => logOut()
+  .catch(error => error.denied || notify(`The token may stay valid until it expires. ${error.message}`));
+
 export const loginPrompt = what => h('section.panel.empty', null,
   hint(`This cluster has users. Log in to see ${what}.`), button('Log in', askForLogin, {class: 'primary'}));

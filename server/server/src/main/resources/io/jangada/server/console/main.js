@@ -1,7 +1,7 @@
 // Selects the view by the address, and shows the session and the problems of the whole cluster.
-import {logOut, needsLogin, session, sessionEvents} from './api.js';
+import {needsLogin, session, sessionEvents} from './api.js';
 import {showCluster} from './cluster.js';
-import {askForLogin} from './dialog.js';
+import {askForLogin, endSession} from './dialog.js';
 import {button, h, update} from './dom.js';
 import {showKeys} from './keys.js';
 import {showLeases} from './leases.js';
@@ -37,7 +37,7 @@ function navigate() {
 function showState() {
   update(document.getElementById('session'),
     h('span.hint', null, cluster.self && `Connected to ${cluster.self.name}`, session.user && ` as ${session.user}`),
-    needsLogin() && button('Log in', askForLogin), session.user && button('Log out', logOut));
+    needsLogin() && button('Log in', askForLogin), session.user && button('Log out', endSession));
   update(document.getElementById('banner'), warning());
 }
 

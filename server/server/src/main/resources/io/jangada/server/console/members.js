@@ -32,7 +32,7 @@ export function followCluster() {
       cluster.error = error;
       cluster.leader = null;
       cluster.members.forEach(member => member.error = 'Its state is unknown.');
-      // With strict-auth, only a user may see the members, so the page must not keep those of the previous user.
+      // Only a user may see the members, so the page must not keep those of the previous user.
       if (error.denied) Object.assign(cluster, {members: [], events: [], self: null, index: null});
       else if (session.nodes) useAnotherNode();
     }

@@ -3,7 +3,14 @@ package io.jangada.server.api;
 import static io.jangada.server.api.AuthServiceTest.assertError;
 import static io.jangada.server.api.TestUsers.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.etcd.rpc.AuthEnableRequest;
+import io.jangada.etcd.rpc.AuthGrpc;
+import io.jangada.etcd.admin.LogoutRequest;
+import io.jangada.etcd.admin.AdminGrpc;
+import io.grpc.stub.AbstractStub;
+import java.util.List;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.jangada.core.model.NodeId;
@@ -54,9 +61,17 @@ class AccessTest {
     }
 
     private Received<WatchResponse> watch() throws InterruptedException {
+        return watch(port.tokenOf("u"));
+    }
+
+    private <T extends AbstractStub<T>> T client(String token, Class<T> type) {
+        return port.client().setHeader("token", token).build(type);
+    }
+
+    private Received<WatchResponse> watch(String token) throws InterruptedException {
         Received<WatchResponse> received = new Received<>();
         StreamObserver<WatchRequest> requests =
-                users.client("u", WatchGrpc.WatchStub.class).watch(received);
+                client(token, WatchGrpc.WatchStub.class).watch(received);
         requests.onNext(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("a")))
                 .build());
@@ -132,6 +147,54 @@ class AccessTest {
         assertThat(leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build())
                         .hasHeader())
                 .isTrue();
+    }
+
+    /** Enables authentication again, which also tries the upgrade. */
+    private void enableWith(boolean allMembersUpgraded) {
+        port.upgraded = allMembersUpgraded;
+        do {
+            users.client("root", AuthGrpc.AuthBlockingStub.class).authEnable(AuthEnableRequest.getDefaultInstance());
+        } while (allMembersUpgraded && !port.store().auth().settings().upgraded());
+    }
+
+    private void logOut(String token) {
+        client(token, AdminGrpc.AdminBlockingStub.class).logout(LogoutRequest.getDefaultInstance());
+    }
+
+    @Test
+    void aLogoutNeedsAllMembersAndEndsOneTokenWithItsWatch() throws InterruptedException {
+        String token = port.tokenOf("u");
+        Received<WatchResponse> received = watch(token);
+        enableWith(false);
+        assertThatThrownBy(() -> logOut(token)).hasMessageContaining("runs release 0.7.0. Start or upgrade it");
+        enableWith(true);
+        logOut(token);
+        for (String spelling : List.of(token, token + "=")) {
+            assertError(() -> logOut(spelling), "UNAUTHENTICATED etcdserver: invalid auth token");
+        }
+        put("a");
+        assertCanceled(received.next(), "InvalidArgument desc = etcdserver: revision of auth store is old");
+        watch();
+    }
+
+    @Test
+    void theLogoutsOfOneUserAreLimited() {
+        enableWith(true);
+        for (int i = 0; i < 1_000; i++) {
+            users.apply(new AuthRequest.EndToken("u", Bytes.of("t" + i), Long.MAX_VALUE, 0));
+        }
+        assertThatThrownBy(() -> logOut(port.tokenOf("u"))).hasMessageContaining("change its password");
+        logOut(port.tokenOf("root"));
+    }
+
+    @Test
+    void aLockCannotUseTheLeaseOfAnotherUser() {
+        enableWith(true);
+        users.client("root", LeaseGrpc.LeaseBlockingStub.class)
+                .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(100).build());
+        LockRequest lock =
+                LockRequest.newBuilder().setName(bytes("a")).setLease(7).build();
+        assertError(() -> users.client("u", LockGrpc.LockBlockingStub.class).lock(lock), DENIED);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import java.util.concurrent.CompletableFuture;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.grpc.GrpcClientBuilder;
 import com.linecorp.armeria.client.grpc.GrpcClients;
@@ -51,6 +52,9 @@ public final class TestPort implements AutoCloseable {
     private final Backend backend;
     private final ClientPort port;
 
+    /** Whether all members run this release. */
+    volatile boolean upgraded = true;
+
     public TestPort() {
         this(ClientBudget.ofThisMachine(), WebOrigins.NONE, BackupSettings.DEFAULT);
     }
@@ -82,8 +86,11 @@ public final class TestPort implements AutoCloseable {
         this.store = store;
         this.node = new FakeNode<>(SELF, store);
         this.memory = memory;
-        this.access =
-                new AccessControl(store, Tokens.of(TokenSettings.simple(Duration.ofMinutes(5)), memory), false, false);
+        this.access = new AccessControl(
+                store,
+                Tokens.of(TokenSettings.simple(Duration.ofMinutes(5)), memory),
+                false,
+                () -> CompletableFuture.completedFuture(upgraded));
         store.responses().enable();
         node.become(members(0x9));
         ClusterView clusterView = new ClusterView(

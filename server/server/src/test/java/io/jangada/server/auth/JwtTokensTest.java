@@ -271,6 +271,19 @@ class JwtTokensTest {
     }
 
     @Test
+    void aLogoutEndsEachSpellingOfOneTokenUntilItExpires() throws IOException {
+        JwtTokens tokens = withShortSecret();
+        String token = tokens.issue(CLAIMS, AuthState.EMPTY);
+        AuthRequest.EndToken end = tokens.end(token, "alice");
+        assertThat(tokens.check(token + "=", AuthState.EMPTY, Duration.ZERO)).isEqualTo(CLAIMS);
+        assertThat(end.id())
+                .isEqualTo(tokens.idOf(token + "="))
+                .isNotEqualTo(tokens.idOf(tokens.issue(CLAIMS, AuthState.EMPTY)));
+        clock.advance(end.expiresAt() - end.now());
+        assertThat(tokens.check(token, AuthState.EMPTY, Duration.ZERO)).isNull();
+    }
+
+    @Test
     void aTokenIsValidFromNbfUntilExp() throws Exception {
         JwtTokens tokens = withShortSecret();
         String token = tokenWith("'username':'alice','revision':7.0,'nbf':1800000010,'exp':1.80000002e9");

@@ -2,6 +2,7 @@ package io.jangada.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Random;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.auth.AuthState;
@@ -27,8 +28,8 @@ class SimpleTokensTest {
     private final KeyValueStore store = KeyValueStore.inMemory();
     private final TestClock clock = new TestClock();
     private final ClientBudget budget = new ClientBudget(1 << 20);
-    private final SimpleTokens tokens = new SimpleTokens(Duration.ofSeconds(100), clock, budget);
-    private final SimpleTokens ofOtherMember = new SimpleTokens(Duration.ofSeconds(100), clock, budget);
+    private final SimpleTokens tokens = new SimpleTokens(Duration.ofSeconds(100), clock, new Random(1), budget);
+    private final SimpleTokens ofOtherMember = new SimpleTokens(Duration.ofSeconds(100), clock, new Random(2), budget);
 
     @BeforeEach
     void enable() {

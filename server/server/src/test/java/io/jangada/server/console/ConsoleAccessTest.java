@@ -3,6 +3,7 @@ package io.jangada.server.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.CompletableFuture;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.IgnoredEvents;
 import io.jangada.server.JangadaServer;
@@ -113,7 +114,10 @@ class ConsoleAccessTest {
             ServerConfig standard = config(Map.of());
             ServerConfig open = config(Map.of(Setting.CONSOLE_WITHOUT_AUTH, "true"));
             AccessControl access = new AccessControl(
-                    store, Tokens.of(standard.security().tokens(), ClientBudget.ofThisMachine()), false, false);
+                    store,
+                    Tokens.of(standard.security().tokens(), ClientBudget.ofThisMachine()),
+                    false,
+                    CompletableFuture::new);
             ConsoleGuard guard = new ConsoleGuard(standard.security().console(), access, null);
             assertThat(guard.admits(local)).isTrue();
             assertThat(guard.admits(remote)).isFalse();

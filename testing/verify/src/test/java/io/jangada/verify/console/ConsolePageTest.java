@@ -101,7 +101,7 @@ class ConsolePageTest {
     void theMembersAreNeverShownAsDownIfTheirStateIsUnknown() throws IOException {
         Path browser = BrowserTab.program();
         String url = "http://127.0.0.1:" + port;
-        String flags = "server --strict-auth true --data-dir data --listen-client-urls " + url
+        String flags = "server --data-dir data --listen-client-urls " + url
                 + " --listen-peer-urls http://127.0.0.1:" + (port + 1);
         String options = "-XX:TieredStopAtLevel=1 -Djangada.password.rounds=5000";
         try (BrowserTab tab = new BrowserTab(browser, folder)) {

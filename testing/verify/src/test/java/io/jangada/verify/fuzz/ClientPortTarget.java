@@ -134,7 +134,11 @@ abstract class ClientPortTarget implements FuzzTarget {
                 requests,
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
-                new AccessControl(store, Tokens.of(config.security().tokens(), budget), false, false),
+                new AccessControl(
+                        store,
+                        Tokens.of(config.security().tokens(), budget),
+                        false,
+                        () -> CompletableFuture.completedFuture(true)),
                 config.limits(),
                 budget,
                 config.timing(),

@@ -1,5 +1,8 @@
 package io.jangada.verify.history;
 
+import io.jangada.etcd.rpc.MemberListRequest;
+import io.jangada.etcd.admin.StateRequest;
+import io.jangada.etcd.admin.AdminGrpc;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -17,13 +20,10 @@ import io.jangada.etcd.rpc.AuthUserGrantRoleRequest;
 import io.jangada.etcd.rpc.AuthenticateRequest;
 import io.jangada.etcd.rpc.ClusterGrpc;
 import io.jangada.etcd.rpc.KVGrpc;
-import io.jangada.etcd.rpc.LeaseGrpc;
-import io.jangada.etcd.rpc.LeaseLeasesRequest;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.MemberRemoveRequest;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
-import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
@@ -46,6 +46,10 @@ final class AccessClients extends ServiceClient {
     private static final String HASH = Base64.getEncoder()
             .encodeToString(BCrypt.hashpw(USER, "$2a$04$" + ".".repeat(22)).getBytes(StandardCharsets.UTF_8));
 
+    private static final AuthenticateRequest LOGIN =
+            AuthenticateRequest.newBuilder().setName(USER).setPassword(USER).build();
+
+    private final OwnerClients owners;
     private final ConfirmedSwitch enabled = new ConfirmedSwitch();
     private final ConfirmedSwitch noSpace = new ConfirmedSwitch();
     private final Deque<Runnable> setup = new ArrayDeque<>();
@@ -59,6 +63,13 @@ final class AccessClients extends ServiceClient {
 
     AccessClients(KvCluster cluster) {
         super(cluster);
+        this.owners = new OwnerClients(cluster, enabled, LOGIN, this::key);
+    }
+
+    @Override
+    void stop() {
+        super.stop();
+        owners.stop();
     }
 
     @Override
@@ -83,6 +94,7 @@ final class AccessClients extends ServiceClient {
         setup.add(this::change);
         pause(1, setup.remove());
         probeRegularly();
+        owners.start();
     }
 
     private <Q, A> void prepare(MethodDescriptor<Q, A> method, Q request) {
@@ -161,10 +173,7 @@ final class AccessClients extends ServiceClient {
                     member,
                     SimCall.ANONYMOUS,
                     AuthGrpc.getAuthenticateMethod(),
-                    AuthenticateRequest.newBuilder()
-                            .setName(USER)
-                            .setPassword(USER)
-                            .build(),
+                    LOGIN,
                     reply -> {
                         if (reply.isOk()) {
                             token = reply.first().getToken();
@@ -255,26 +264,25 @@ final class AccessClients extends ServiceClient {
                             true)));
         }
 
-        /** Sends a call that only {@code strict-auth} protects. */
+        /** Asks for the addresses of the members without a user. A member that catches up answers without them. */
         void inspect() {
-            permission = new ConfirmedSwitch();
-            if (!cluster.config().security().strictAuth()) {
-                return;
-            }
-            if (credentials.equals(SimCall.ANONYMOUS)) {
+            if (!credentials.equals(SimCall.ANONYMOUS)) {
+                write();
+            } else if (chance.chance(0.5)) {
                 call(
                         member,
                         credentials,
-                        MaintenanceGrpc.getStatusMethod(),
-                        StatusRequest.getDefaultInstance(),
-                        reply -> judge("status", reply.status(), true));
+                        ClusterGrpc.getMemberListMethod(),
+                        MemberListRequest.getDefaultInstance(),
+                        reply -> judge("member list", reply.status(), true));
             } else {
-                call(
-                        member,
-                        credentials,
-                        LeaseGrpc.getLeaseLeasesMethod(),
-                        LeaseLeasesRequest.getDefaultInstance(),
-                        reply -> judge("list of leases", reply.status(), false));
+                call(member, credentials, AdminGrpc.getStateMethod(), StateRequest.getDefaultInstance(), reply -> {
+                    if (!reply.isOk()
+                            || reply.first().getMembership().getMembersList().stream()
+                                    .anyMatch(each -> each.getPeerUrlsCount() > 0)) {
+                        judge("state", reply.status(), true);
+                    }
+                });
             }
         }
 

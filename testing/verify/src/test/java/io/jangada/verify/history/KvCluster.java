@@ -56,8 +56,6 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
         long millis = timeoutNanos() / 1_000_000;
         Settings settings = new Settings();
         Map.of(
-                        Setting.STRICT_AUTH,
-                        "" + chance.chance(0.5),
                         Setting.REQUEST_TIMEOUT,
                         plan.timing().equals(KvSimulation.LONG_TIMEOUTS)
                                 ? "5000"

@@ -2,6 +2,8 @@ package io.jangada.verify.history;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.InstantSource;
+import java.util.Random;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -145,9 +147,13 @@ final class KvMember implements SimProcess {
                 threads.readPool(),
                 new AccessControl(
                         store,
-                        Tokens.of(config.security().tokens(), budget),
+                        Tokens.simple(
+                                config.security().tokens().ttl(),
+                                InstantSource.fixed(Instant.EPOCH),
+                                new Random(cluster.chance().next()),
+                                budget),
                         true,
-                        config.security().strictAuth()),
+                        process::allMembersUpgraded),
                 config.limits(),
                 budget,
                 timing,

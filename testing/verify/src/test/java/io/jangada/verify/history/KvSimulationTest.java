@@ -108,6 +108,9 @@ class KvSimulationTest {
                 List.of("OneHolder", "NoAccessWithoutPermission", "NoStaleRefusal", "WholeState", "KeptHistory")) {
             assertThat(checks.get(checker)).as(checker).isGreaterThan(10 * count);
         }
+        for (String checker : List.of("NoForeignLease", "OwnLease", "NoAccessAfterLogout")) {
+            assertThat(checks.get(checker)).as(checker).isGreaterThan(count / 2);
+        }
     }
 
     private void count(History history) {

@@ -63,7 +63,9 @@ final class SimConnection extends Channel {
                 boolean unexpected =
                         status.getCode() == Status.Code.INTERNAL || status.getCode() == Status.Code.DATA_LOSS;
                 cluster.require(!unexpected, "NoFailure", () -> method.getFullMethodName() + " ends with " + status);
-                if (method.equals(LeaseGrpc.getLeaseKeepAliveMethod()) && !status.isOk()) {
+                if (method.equals(LeaseGrpc.getLeaseKeepAliveMethod())
+                        && credentials.equals(SimCall.ROOT)
+                        && !status.isOk()) {
                     cluster.require(!FinalErrors.isFinal(status), "NoFinalError", () -> "renewals end with " + status);
                 }
                 toClientNanos = deliver(toClientNanos, () -> client.onClose(status, new Metadata()));
