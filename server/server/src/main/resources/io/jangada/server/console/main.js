@@ -47,8 +47,7 @@ function warning() {
   if (cluster.leader) return indexWarning();
   const voters = cluster.members.filter(member => member.voter).length;
   return `There is no leader. An election needs ${Math.floor(voters / 2) + 1} of the ${voters} voters. `
-    + 'Until then, writes fail, and the keys shown may be outdated.'
-    + (needsLogin() ? ' You can log in with a password that this member already has.' : '');
+    + 'Until then, writes fail, and the keys shown may be outdated.';
 }
 
 function indexWarning() {

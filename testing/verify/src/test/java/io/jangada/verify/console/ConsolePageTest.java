@@ -455,7 +455,7 @@ class ConsolePageTest {
         tab.type("key", "mine");
         isDenied(tab, "Save");
         tab.press("header", "Leases");
-        tab.awaitText("main", "You may not read its keys");
+        tab.awaitText("main", "Permission denied");
         assertThat(tab.text("main")).doesNotContain("/locks");
         tab.press("header", "Load");
         tab.awaitText("#usage", "Permission denied");
@@ -507,7 +507,7 @@ class ConsolePageTest {
         command(tab, "n3", "Stop");
         tab.awaitText("#banner", "There is no leader");
         tab.press("header", "Log out");
-        tab.awaitText("#banner", "You can log in");
+        tab.awaitText("body", "Log in to see the");
         logIn(tab, "reader");
     }
 }
