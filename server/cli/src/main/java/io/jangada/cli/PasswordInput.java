@@ -24,6 +24,10 @@ final class PasswordInput {
     String read(String user) throws IOException {
         if (!interactive) {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            // PowerShell writes UTF-16, whose byte order mark is no UTF-8.
+            if (line != null && line.startsWith("\uFFFD\uFFFD")) {
+                throw new ConfigException("The password on standard input is not UTF-8. Save the file as UTF-8.");
+            }
             return requireNotEmpty(Objects.requireNonNullElse(line, ""));
         }
         Optional<Console> terminal = Optional.ofNullable(StandardOutput.isTerminal() ? System.console() : null);

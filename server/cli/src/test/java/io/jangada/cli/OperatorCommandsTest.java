@@ -121,6 +121,9 @@ class OperatorCommandsTest {
             run("role delete r");
             run("user delete app");
             assertThat(run("user list") + run("role list")).isEqualTo("root\n");
+            byte[] utf16 = "new\n".getBytes(StandardCharsets.UTF_16);
+            assertThat(run(2, utf16, "user", "passwd", "root", "--interactive=false", endpoints))
+                    .contains("Save the file as UTF-8");
             run(0, "\uFEFFnew\r\n", "user passwd root --interactive=false");
             run("auth enable");
             assertThat(run("user get root --detail --user root:new")).contains("\t[, <open ended>");

@@ -52,7 +52,7 @@ public final class TestPort implements AutoCloseable {
     private final Backend backend;
     private final ClientPort port;
 
-    /** Whether all members run this release. */
+    /** True if all members run this release. */
     volatile boolean upgraded = true;
 
     public TestPort() {

@@ -279,6 +279,7 @@ class ConfigReaderTest {
             AUTO_COMPACTION_RETENTION      | -1            | it must be a time such as 500ms, 5s, 10m or 1h30m
             AUTO_COMPACTION_RETENTION      | -1h           | it must be more than 0s
             WATCH_PROGRESS_NOTIFY_INTERVAL | 5             | it must be a time such as 500ms, 5s, 10m or 1h30m
+            STRICT_AUTH                    | false         | always strict. Remove this setting
             WATCH_PROGRESS_NOTIFY_INTERVAL | 0s            | it must be more than 0s
             WATCH_PROGRESS_NOTIFY_INTERVAL | 999us         | it is less than 1ms
             """)
