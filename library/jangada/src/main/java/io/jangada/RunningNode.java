@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
@@ -29,7 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** A node that owns its storage and transport, and closes them. */
-final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>, MemberReports {
+final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>, MemberReports, ReleaseGate {
     private final LocalNode<R> node;
     private final MemberAddresses addresses;
     private final Protection protection;
@@ -76,6 +77,11 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     @Override
     public CompletableFuture<Map<NodeId, byte[]>> collectReports(Duration limit) {
         return node.collectReports(limit);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> allMembersUpgraded() {
+        return node.allMembersUpgraded();
     }
 
     @Override

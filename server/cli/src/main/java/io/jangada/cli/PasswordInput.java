@@ -24,8 +24,11 @@ final class PasswordInput {
     String read(String user) throws IOException {
         if (!interactive) {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-            // Editors on Windows start a file with a byte order mark.
-            return requireNotEmpty(Objects.requireNonNullElse(line, "").replaceFirst("^\\uFEFF", ""));
+            // PowerShell writes UTF-16, whose byte order mark is no UTF-8.
+            if (line != null && line.startsWith("\uFFFD\uFFFD")) {
+                throw new ConfigException("The password on standard input is not UTF-8. Save the file as UTF-8.");
+            }
+            return requireNotEmpty(Objects.requireNonNullElse(line, ""));
         }
         Optional<Console> terminal = Optional.ofNullable(StandardOutput.isTerminal() ? System.console() : null);
         Console console = terminal.orElseThrow(() -> new ConfigException("Cannot ask for the password of " + user
@@ -42,7 +45,13 @@ final class PasswordInput {
         return typed == null ? "" : new String(typed);
     }
 
-    static String requireNotEmpty(String password) {
+    /** Removes a byte order mark and a final CR, which editors add to a file, and shells keep in its text. */
+    static String withoutMarks(String text) {
+        return text.replaceAll("^\\x{FEFF}|\\r\\z", "");
+    }
+
+    static String requireNotEmpty(String text) {
+        String password = withoutMarks(text);
         if (password.isEmpty()) {
             throw new ConfigException("The password is empty. Give one, or add the user with --no-password.");
         }

@@ -121,7 +121,10 @@ class OperatorCommandsTest {
             run("role delete r");
             run("user delete app");
             assertThat(run("user list") + run("role list")).isEqualTo("root\n");
-            run(0, "\ufeffnew\r\n", "user passwd root --interactive=false");
+            byte[] utf16 = "new\n".getBytes(StandardCharsets.UTF_16);
+            assertThat(run(2, utf16, "user", "passwd", "root", "--interactive=false", endpoints))
+                    .contains("Save the file as UTF-8");
+            run(0, "\uFEFFnew\r\n", "user passwd root --interactive=false");
             run("auth enable");
             assertThat(run("user get root --detail --user root:new")).contains("\t[, <open ended>");
             assertThat(run("auth status --user root:new")).startsWith("Authentication Status: true\n");

@@ -2,6 +2,10 @@ package io.jangada.server.api;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
+import io.jangada.etcd.admin.LogoutRequest;
+import io.jangada.etcd.admin.LogoutResponse;
+import io.jangada.server.auth.Caller;
+import io.jangada.server.auth.Logouts;
 import io.grpc.Status;
 import io.jangada.api.DiskStatus;
 import io.jangada.api.NodeStatus;
@@ -69,6 +73,8 @@ final class AdminService {
     /** The time after which a member that sends no report counts as silent. */
     private static final long REPORT_NANOS = 2_000_000_000;
 
+    private final Backend backend;
+    private final Commands commands;
     private final RaftNode<?> node;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
@@ -81,7 +87,9 @@ final class AdminService {
     private final @Nullable ArchiveThreads archive;
     private final Map<Setting, Settings.Given> settings;
 
-    AdminService(Backend backend, EtcdHeaders headers, KeyUsage usage) {
+    AdminService(Backend backend, EtcdHeaders headers, Commands commands, KeyUsage usage) {
+        this.backend = backend;
+        this.commands = commands;
         this.node = backend.node();
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
@@ -95,7 +103,7 @@ final class AdminService {
         this.reads = new StoreReads(backend.readPool());
     }
 
-    ServerServiceDefinition definition(Backend backend) {
+    ServerServiceDefinition definition() {
         return new ServiceMethods(backend, AdminGrpc.getServiceDescriptor())
                 .waiting(AdminGrpc.getStateMethod(), "state", this::state)
                 .unary(AdminGrpc.getFullBackupMethod(), "full backup", this::fullBackup)
@@ -125,6 +133,12 @@ final class AdminService {
         if (archive != null) {
             state.setArchive(describe(archive.status()));
         }
+        Membership.Builder members = describe(raft.membership()).toBuilder();
+        if (!backend.rebuild().mayAnswer() && !access.state().isEnabled()) {
+            // This member may not know yet that the caller needs a user. The other fields are in its metrics too.
+            members.getMembersBuilderList()
+                    .forEach(member -> member.clearPeerUrls().clearClientUrls());
+        }
         return state.setHeader(headers.at(0, status))
                 .setRole(clusterView.isLearner() ? "LEARNER" : raft.role().name())
                 .setLeader(raft.leader().value())
@@ -133,7 +147,7 @@ final class AdminService {
                 .setCommitIndex(raft.commitIndex())
                 .setAppliedIndex(status.appliedIndex())
                 .setSnapshotIndex(raft.snapshotIndex())
-                .setMembership(describe(raft.membership()))
+                .setMembership(members)
                 .setDisk(describe(status.disk()))
                 .setVersion(ProductVersion.CURRENT.number())
                 .setIndexBytes(store.indexBytes())
@@ -142,6 +156,18 @@ final class AdminService {
                 .build();
     }
 
+    void logout(LogoutRequest request, UnaryCall<LogoutResponse> call) {
+        access.requireUser(call.caller());
+        call.replyAfter(
+                call.readBarrier()
+                        .thenApplyAsync(index -> Logouts.of(call.caller(), access), call.eventLoop())
+                        .thenCompose(end -> commands.propose(end, Caller.SERVER, call.eventLoop())),
+                ended -> LogoutResponse.newBuilder()
+                        .setHeader(headers.at(ended.revision()))
+                        .build());
+    }
+
+    @Override
     void fullBackup(FullBackupRequest request, UnaryCall<FullBackupResponse> call) {
         call.asRoot(() -> {
             NodeId keeper =

@@ -136,7 +136,7 @@ public final class ApiServices implements GrpcServices.Source {
             case KVGrpc.SERVICE_NAME -> new KvService(backend, commands, headers).definition(backend);
             case ClusterGrpc.SERVICE_NAME -> new ClusterService(backend, headers).definition(backend);
             case MaintenanceGrpc.SERVICE_NAME -> new MaintenanceService(backend, headers, commands).definition();
-            case AdminGrpc.SERVICE_NAME -> new AdminService(backend, headers, usage).definition(backend);
+            case AdminGrpc.SERVICE_NAME -> new AdminService(backend, headers, commands, usage).definition();
             case WatchGrpc.SERVICE_NAME -> new WatchService(backend, headers, streams).definition();
             case LeaseGrpc.SERVICE_NAME -> new LeaseService(backend, headers, commands, streams).definition();
             case LockGrpc.SERVICE_NAME ->

@@ -1,6 +1,7 @@
 package io.jangada.server.api;
 
 import io.grpc.ServerServiceDefinition;
+import io.jangada.server.auth.AuthUpgrade;
 import com.google.protobuf.MessageLite;
 import io.jangada.etcd.rpc.AuthDisableRequest;
 import io.jangada.etcd.rpc.AuthDisableResponse;
@@ -69,6 +70,8 @@ final class AuthService {
     private final AccessControl access;
     private final Passwords passwords;
     private final Logins logins;
+    private final AuthUpgrade upgrade;
+    private final long upgradeNanos;
     private final LeaderWatch watch;
     private final EtcdHeaders headers;
     private final Commands commands;
@@ -80,6 +83,8 @@ final class AuthService {
         this.passwords =
                 new Passwords(backend.readPool().dedicated(), backend.requests().clock()::nanoTime, backend.budget());
         this.logins = new Logins(access, passwords);
+        this.upgrade = new AuthUpgrade(access, backend.requests());
+        this.upgradeNanos = backend.timing().electionTimeoutMinNanos() / 2;
         this.watch = backend.watch();
         this.headers = headers;
         this.commands = commands;
@@ -97,7 +102,6 @@ final class AuthService {
                 .unary(AuthGrpc.getRoleListMethod(), "role list", this::roleList)
                 .waiting(AuthGrpc.getUserAddMethod(), "user add", this::userAdd)
                 .waiting(AuthGrpc.getUserChangePasswordMethod(), "user passwd", this::userChangePassword)
-                .unary(AuthGrpc.getAuthEnableMethod(), "auth enable", this::authEnable)
                 .unary(AuthGrpc.getAuthDisableMethod(), "auth disable", this::authDisable)
                 .unary(AuthGrpc.getUserDeleteMethod(), "user delete", this::userDelete)
                 .unary(AuthGrpc.getUserGrantRoleMethod(), "user grant-role", this::userGrantRole)
@@ -141,9 +145,6 @@ final class AuthService {
 
     void authStatus(AuthStatusRequest request, UnaryCall<AuthStatusResponse> call) {
         read(call, (state, caller) -> {
-            if (!access.isStrict()) {
-                access.requireRoot(caller);
-            }
             return AuthStatusResponse.newBuilder()
                     .setHeader(header())
                     .setEnabled(state.isEnabled())
@@ -261,8 +262,12 @@ final class AuthService {
     }
 
     void authEnable(AuthEnableRequest request, UnaryCall<AuthEnableResponse> call) {
-        change(call,
-                () -> new AuthRequest.Enable(AccessControl.newTokenKey()),
+        access.requireRoot(call.caller());
+        // The upgrade comes first, so that already the first lease has an owner.
+        execute(
+                call,
+                upgrade.attemptWithin(upgradeNanos, call.eventLoop())
+                        .thenApply(attempted -> new AuthRequest.Enable(AccessControl.newTokenKey())),
                 header -> AuthEnableResponse.newBuilder().setHeader(header).build());
     }
 

@@ -127,7 +127,7 @@ final class Gate {
     /** A store that is being rebuilt answers only the requests that show its progress. */
     private @Nullable Status rebuild(IncomingCall call, MethodDescriptor<?, ?> method, @Nullable Object request) {
         boolean needsNoStore = (request instanceof StatusRequest || request instanceof StateRequest)
-                && !backend.access().isStrict();
+                && credentials(call, method, request) == null;
         return needsNoStore || backend.rebuild().mayAnswer() ? null : ServerError.REBUILDING.status();
     }
 

@@ -1,6 +1,7 @@
 // Dialogs that ask for a confirmation, and the notice of the result.
-import {logIn, session} from './api.js';
 import {button, h, hint, repeat} from './dom.js';
+import {logIn, logOut} from './api.js';
+import {logIn, session} from './api.js';
 
 let noticeTimer;
 
@@ -84,6 +85,9 @@ export function askForLogin() {
     },
   });
 }
+
+export const endSession = () => logOut()
+  .catch(error => error.denied || notify(`The token may stay valid until it expires. ${error.message}`));
 
 /** Returns the content of a view that needs a user. */
 export const loginPrompt = what => h('section.panel.empty', null,

@@ -141,7 +141,7 @@ class ConsolePageTest {
     }
 
     private ChildProcess startAlone(String data) throws IOException {
-        String flags = "server --strict-auth true --data-dir " + data + " --listen-client-urls http://127.0.0.1:" + port
+        String flags = "server --data-dir " + data + " --listen-client-urls http://127.0.0.1:" + port
                 + " --listen-peer-urls http://127.0.0.1:" + (port + 1);
         String options = "-XX:TieredStopAtLevel=1 -Djangada.password.rounds=5000";
         return ChildProcess.start(
@@ -554,7 +554,7 @@ class ConsolePageTest {
         tab.type("key", "mine");
         isDenied(tab, "Save");
         tab.press("header", "Leases");
-        tab.awaitText("main", "You may not read its keys");
+        tab.awaitText("main", "Permission denied");
         assertThat(tab.text("main")).doesNotContain("/locks");
         tab.press("header", "Load");
         tab.awaitText("#usage", "Permission denied");
