@@ -332,7 +332,7 @@ def start_from_backup(kubelet, client, backup):
     kubelet.down.clear()
     until("three pods start from the archive", is_whole)
     assert {"bmV3", "bGFzdA=="} <= client.keys()
-    assert int(client.call("kv/put", key="bmV3")["header"]["revision"]) > 2 * 10 ** 9
+    assert int(client.call("kv/put", key="bmV3")["header"]["revision"]) > int(revision) + 1
 
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))

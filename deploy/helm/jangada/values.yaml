@@ -77,9 +77,8 @@ restore:
   timeline: ""
   # A secret whose entry `identity` has the secret key of age. Remove it after the restore.
   identitySecretName: ""
-  # Raises the revision, so that the watches of the previous cluster end. 0 keeps the revision and the history.
-  # For a file, add the amount of each restore or recovery since that backup.
-  bumpRevision: 1000000000
+  # Keeps the revision, the history and the leases, for a planned move. No client may have seen a later write.
+  keepRevision: false
 
 backup:
   enabled: false

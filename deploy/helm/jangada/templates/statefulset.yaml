@@ -60,10 +60,6 @@ spec:
             {{- with .Values.restore }}
             {{- if .file }}
             - {{ printf "--restore=%s" .file | quote }}
-            {{- with int64 .bumpRevision }}
-            - --bump-revision={{ . }}
-            - --mark-compacted
-            {{- end }}
             {{- end }}
             {{- if .url }}
             {{- if .file }}{{ fail "restore.file and restore.url exclude each other. Set only one of them." }}{{ end }}
@@ -77,9 +73,9 @@ spec:
             {{- if .identitySecretName }}
             - --identity=/etc/jangada/identity/identity
             {{- end }}
-            {{- if not (int64 .bumpRevision) }}
-            - --keep-revision
             {{- end }}
+            {{- if and .keepRevision (or .file .url) }}
+            - --keep-revision
             {{- end }}
             {{- end }}
           env:

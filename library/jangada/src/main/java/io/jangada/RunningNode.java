@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
@@ -25,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /** A node that owns its storage and transport, and closes them. */
-final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R> {
+final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>, ReleaseGate {
     private final LocalNode<R> node;
     private final MemberAddresses addresses;
     private final Protection protection;
@@ -62,6 +63,11 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     public CompletableFuture<MembershipAt> changeMembership(MembershipChange change, Duration timeout) {
         GroupErrors.run(group().orElse(null), () -> addresses.check(requireNonNull(change, "change")));
         return node.changeMembership(change, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> allMembersUpgraded() {
+        return node.allMembersUpgraded();
     }
 
     @Override

@@ -19,7 +19,6 @@ import static io.jangada.node.duty.DutySlot.when;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
-import io.jangada.api.internal.WithoutEpochs;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Transport;
@@ -206,7 +205,7 @@ final class NodeWiring<R extends @Nullable Object> {
     }
 
     private static NodeConfig configFor(StateMachine<?> machine, NodeConfig given) {
-        Options options = given.raft().options().withEpochs(!(machine instanceof WithoutEpochs));
+        Options options = given.raft().options().withEpochs(true);
         return given.withRaft(given.raft().withOptions(options).withFreesSpace(UserCalls.freesSpace(machine)));
     }
 

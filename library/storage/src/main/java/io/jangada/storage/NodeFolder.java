@@ -117,7 +117,7 @@ public final class NodeFolder {
         }
         AtomicBoolean owned = new AtomicBoolean();
         try {
-            create(path, owner, files -> {
+            create(RealDisk.open(path), owner, at.term(), files -> {
                 if (files.newest().isPresent()) {
                     throw new IOException("Cannot create a node in " + path + ": another call has just done so");
                 }
@@ -149,15 +149,18 @@ public final class NodeFolder {
     }
 
     /**
-     * Creates a log that starts after a snapshot of this state, in an empty folder. The term is that of the snapshot,
-     * so no earlier term can elect a leader.
+     * Creates a log that starts after a snapshot of this state, in an empty folder.
+     *
+     * @param term the current term. It is at least that of the snapshot, so no earlier term can elect a leader
      */
-    public static void create(Path folder, LogIdentity owner, LogBase start, Membership members, StateSnapshot state)
+    public static void create(
+            Disk folder, LogIdentity owner, LogBase start, Membership members, StateSnapshot state, long term)
             throws IOException {
-        create(folder, owner, files -> files.take(start.index(), start.term(), new MembershipAt(0, members), state));
+        MembershipAt first = new MembershipAt(0, members);
+        create(folder, owner, term, files -> files.take(start.index(), start.term(), first, state));
     }
 
-    private static void create(Path folder, LogIdentity owner, Source source) throws IOException {
+    private static void create(Disk folder, LogIdentity owner, long term, Source source) throws IOException {
         try (SegmentedLog log = SegmentedLog.open(folder, owner, LogOptions.DEFAULT)) {
             SnapshotMeta snapshot;
             try (SnapshotFiles files = SnapshotFiles.open(log, SnapshotOptions.DEFAULT)) {
@@ -165,7 +168,7 @@ public final class NodeFolder {
             }
             log.write(new WriteBatch(
                     1,
-                    new HardState(snapshot.term(), NodeId.NONE),
+                    new HardState(term, NodeId.NONE),
                     new LogBase(snapshot.index(), snapshot.term(), true),
                     WriteBatch.KEEP_ALL,
                     List.of()));

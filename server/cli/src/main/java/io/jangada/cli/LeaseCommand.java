@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.cli.client.ClusterClient;
 import io.jangada.cli.output.MessageJson;
 import io.jangada.cli.output.StandardOutput;
+import io.jangada.etcd.admin.EndLeaseWaitResponse;
 import io.jangada.etcd.rpc.LeaseGrantResponse;
 import io.jangada.etcd.rpc.LeaseKeepAliveResponse;
 import io.jangada.etcd.rpc.LeaseLeasesResponse;
@@ -36,7 +37,25 @@ final class LeaseCommand extends CommandGroup {
                 .addSubcommand("revoke", new LeaseRevokeCommand())
                 .addSubcommand("keep-alive", new LeaseKeepAliveCommand())
                 .addSubcommand("timetolive", new LeaseTimeToLiveCommand())
-                .addSubcommand("list", new LeaseListCommand());
+                .addSubcommand("list", new LeaseListCommand())
+                .addSubcommand("end-wait", new LeaseEndWaitCommand());
+    }
+
+    /** {@code jangada lease end-wait}. */
+    @Command(
+            name = "end-wait",
+            description = {
+                "Lets a restored or recovered cluster grant leases at once.",
+                "%nFirst stop all clients that can hold a lock from before. Otherwise a lock can have two holders.%n"
+            })
+    static final class LeaseEndWaitCommand extends ClientCommand {
+        @Override
+        public Integer call() {
+            EndLeaseWaitResponse response = adminClient().endLeaseWait();
+            String text = response.getEnded() ? "The wait has ended." : "The cluster was not waiting.";
+            out().println(isJson() ? MessageJson.of(response) : text);
+            return ExitCode.OK;
+        }
     }
 
     /** {@code jangada lease grant}. */

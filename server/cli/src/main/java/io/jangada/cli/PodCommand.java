@@ -12,7 +12,6 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
-import io.jangada.server.data.RevisionBump;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,20 +56,13 @@ final class PodCommand extends ClientCommand {
     @Mixin
     private ArchiveRestore archive = new ArchiveRestore();
 
-    @Mixin
-    private BumpOptions bumpOptions = new BumpOptions();
-
     @Override
     public Integer call() throws InterruptedException {
         if (foundingPort < 1 || foundingPort > 65_535) {
             throw new ConfigException("Cannot use --founding-port " + foundingPort + ": it must be from 1 to 65535.");
         }
-        RevisionBump bump = bumpOptions.bump();
-        if (backup == null && !bump.isNone()) {
-            throw new ConfigException("Cannot use --bump-revision without a backup. Add --restore, or remove it.");
-        }
-        archive.check(backup != null && ArchiveUrl.isUrl(backup), bump);
-        FirstBackup first = backup == null ? null : new FirstBackup(backup, archive, bump);
+        archive.check(backup != null && ArchiveUrl.isUrl(backup));
+        FirstBackup first = backup == null ? null : new FirstBackup(backup, archive);
         Settings fixed = new Settings();
         // Only PodFolder may found a cluster.
         fixed.put(Setting.INITIAL_CLUSTER_STATE, "existing", "jangada pod");

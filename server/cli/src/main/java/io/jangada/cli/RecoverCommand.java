@@ -1,5 +1,6 @@
 package io.jangada.cli;
 
+import io.jangada.cli.backup.EtcdutlOptions;
 import io.jangada.cli.output.TextTable;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Membership;
@@ -9,7 +10,6 @@ import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.VersionText;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.data.ForcedRecovery;
-import io.jangada.server.data.RevisionBump;
 import io.jangada.storage.ForcedMembership;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -68,22 +68,17 @@ final class RecoverCommand implements Callable<Integer> {
     private boolean yes;
 
     @CommandLine.Mixin
-    private BumpOptions bumpOptions = new BumpOptions();
+    private EtcdutlOptions unusedOptions = new EtcdutlOptions();
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     @Override
     public Integer call() throws IOException {
-        RevisionBump bump = bumpOptions.bump();
         try (ForcedRecovery recovery = ForcedRecovery.open(folder)) {
             Membership after = recovery.of(members);
             print(recovery, after);
-            out().println(
-                            bump.isNone()
-                                    ? BumpOptions.WARNING + "add " + BumpOptions.EXAMPLE + "."
-                                    : "The revision rises by " + bump.amount() + ", and all history is compacted."
-                                            + BumpOptions.REPETITION);
+            out().println(SnapshotRestoreCommand.RAISE);
             if (dryRun) {
                 out().println("This was a dry run: nothing was changed.");
                 return ExitCode.OK;
@@ -92,13 +87,7 @@ final class RecoverCommand implements Callable<Integer> {
                 out().println("Nothing was changed.");
                 return ExitCode.FAILED;
             }
-            recovery.markRevisionsAsReused();
-            recovery.setRaising(!bump.isNone());
             ForcedMembership.Survivor done = recovery.force(after);
-            if (!bump.isNone()) {
-                out().println("The cluster continues at revision " + recovery.raise(done, bump) + ".");
-                recovery.setRaising(false);
-            }
             out().println("Done: entry " + done.lastIndex() + " of term " + done.lastTerm()
                     + " contains the new membership. Start the server as usual, then add members"
                     + " (jangada member add).");

@@ -9,10 +9,10 @@ import io.jangada.server.command.VersionText;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
+import io.jangada.server.config.Settings;
 import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.MemoryNeed;
 import io.jangada.server.data.Restoration;
-import io.jangada.server.data.RevisionBump;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
@@ -32,8 +32,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Creates the data folder of a member of a new cluster from a backup. Offline.",
-            "%nRun the command for each member, with the same backup, --initial-cluster, --initial-cluster-token"
-                    + " and --bump-revision."
+            "%nRun the command for each member, with the same backup, --initial-cluster and --initial-cluster-token."
                     + " Then start the servers with the same settings. The cluster and its members get new IDs, so"
                     + " members of the old cluster are rejected. To restore the same backup again with"
                     + " the same names, choose another --initial-cluster-token.%n"
@@ -45,6 +44,9 @@ import picocli.CommandLine.Parameters;
             "5:nothing was restored: the folder is not empty, or the backup is damaged or from a newer version"
         })
 final class SnapshotRestoreCommand implements Callable<Integer> {
+    static final String RAISE = "At its start, the cluster raises its revision and compacts all history, so old watches"
+            + " end. It grants no leases until the earlier ones have expired; 'jangada status' shows that wait.";
+
     /** The command accepts all flags of the server, so that users can copy its command line, but uses only these. */
     private static final Set<Setting> USED = EnumSet.of(
             Setting.NAME,
@@ -64,9 +66,6 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     private @Nullable Path configuration;
 
     @CommandLine.Mixin
-    private BumpOptions bumpOptions = new BumpOptions();
-
-    @CommandLine.Mixin
     private ArchiveRestore archive = new ArchiveRestore();
 
     @Option(
@@ -83,29 +82,30 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ServerConfig config =
-                ConfigReader.readForRestore(configuration, SettingFlags.of(spec.commandLine()), System.getenv());
-        RevisionBump bump = bumpOptions.bump();
+        Settings flags = SettingFlags.of(spec.commandLine());
+        ServerConfig config = ConfigReader.readForRestore(configuration, flags, System.getenv());
         ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
-        archive.check(ArchiveUrl.isUrl(source), bump);
+        archive.check(ArchiveUrl.isUrl(source));
+        Restoration.Choices choices = new Restoration.Choices(
+                archive.keepsRevision(), flags.get(Setting.INITIAL_CLUSTER).isPresent());
         if (ArchiveUrl.isUrl(source)) {
-            ArchiveRestore.Result result = archive.run(source, config, bump, progress);
-            print(result.restored(), config, result.bump(), progress);
+            ArchiveRestore.Result result = archive.run(source, config, choices, progress);
+            print(result.restored(), config, progress);
             result.moment().lines().forEach(spec.commandLine().getOut()::println);
         } else {
-            print(Restoration.run(new BackupFile(Path.of(source), progress), config, bump), config, bump, progress);
+            print(Restoration.run(new BackupFile(Path.of(source), progress), config, choices), config, progress);
         }
         return ExitCode.OK;
     }
 
-    private void print(Restoration.Restored restored, ServerConfig config, RevisionBump bump, ProgressLines progress) {
+    private void print(Restoration.Restored restored, ServerConfig config, ProgressLines progress) {
         long revision = restored.info().header().revision();
-        MemoryNeed memory = bump.isNone()
+        MemoryNeed memory = archive.keepsRevision()
                 ? restored.info().memory()
                 : restored.info().memory().withoutHistory();
         progress.warn(restored.info().notes());
         progress.warn(memory.warnings());
-        progress.warn(restored.ownerWarnings());
+        progress.warn(restored.warnings());
         spec.commandLine()
                 .getOut()
                 .println("Restored revision "
@@ -113,14 +113,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                         + restored.info().state().keys() + " keys into " + config.dataDir() + ": member "
                         + config.name() + " (" + restored.identity().self() + ") of the new cluster "
                         + restored.identity().cluster() + ".");
-        spec.commandLine()
-                .getOut()
-                .println(
-                        bump.isNone()
-                                ? BumpOptions.WARNING + "restore with " + BumpOptions.EXAMPLE + "."
-                                : "The cluster starts at revision " + (revision + bump.amount())
-                                        + ", and all earlier history is compacted."
-                                        + (ArchiveUrl.isUrl(source) ? "" : BumpOptions.REPETITION));
+        if (!archive.keepsRevision()) {
+            spec.commandLine().getOut().println(RAISE);
+        }
         spec.commandLine()
                 .getOut()
                 .println("The data needs a memory of " + memory.text() + ". Start the server with --data-dir "

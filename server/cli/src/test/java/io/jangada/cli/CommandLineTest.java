@@ -72,6 +72,7 @@ class CommandLineTest {
                 "lease keep-alive",
                 "lease timetolive",
                 "lease list",
+                "lease end-wait",
                 "lock",
                 "elect",
                 "status",
@@ -287,7 +288,7 @@ class CommandLineTest {
         succeeds(restore);
         assertThat(out.toString()).containsPattern("Restored revision 4 with 3 keys into .*: member n1 \\(");
         assertThat(run(restore)).isEqualTo(ExitCode.CANNOT_START);
-        assertThat(err.toString()).contains("MEMBER, RESTORED, raft");
+        assertThat(err.toString()).contains("MEMBER, raft");
         String nothing = folder.resolve("nothing").toString();
         assertThat(run("snapshot", "status", nothing)).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains(nothing);

@@ -3,7 +3,6 @@ package io.jangada.kv;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
-import io.jangada.api.internal.WithoutEpochs;
 import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.engine.DamagedStoreException;
@@ -22,6 +21,8 @@ import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeScan;
+import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RestoreState;
 import io.jangada.kv.model.TxnRequest;
 import io.jangada.kv.mvcc.DeletionSize;
 import io.jangada.kv.mvcc.DiskPressure;
@@ -63,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  *       retry.
  * </ul>
  */
-public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpochs, AutoCloseable {
+public final class KeyValueStore implements StateMachine<KvResponse>, AutoCloseable {
     private final DiskPressure diskPressure = new DiskPressure();
     private final Generations generations;
     private final DeferredResponses responses;
@@ -81,7 +82,10 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
                 new WatchGrace(() -> watches().skipToNextEvents(), nanoClock));
         this.responses = new DeferredResponses(generations);
         this.leases = new LeaseTimes(nanoClock);
-        this.watches = new Watches(generations::tryAcquire, threads.watches());
+        this.watches = new Watches(
+                generations::tryAcquire,
+                threads.watches(),
+                () -> tables.restore().epochRevision());
         this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads);
     }
 
@@ -169,6 +173,12 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
     @Override
     public KvResponse apply(long index, long term, byte[] command) {
         return writer.apply(index, term, command);
+    }
+
+    /** Applies {@link RestoreRequest.StartEpoch}. */
+    @Override
+    public void epochStarted(long index, long term, long start) {
+        writer.apply(index, term, KvCommands.encode(new RestoreRequest.StartEpoch(start)));
     }
 
     @Override
@@ -380,6 +390,11 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
     /** Returns the users, roles and permissions that apply now. They are at least as new as the data. Thread-safe. */
     public AuthState auth() {
         return tables.auth();
+    }
+
+    /** Returns the facts for a later restore or recovery, and the effects of the latest one. Thread-safe. */
+    public RestoreState restoreState() {
+        return tables.restore();
     }
 
     /** Returns the watches, which deliver the changes of this store in order. */

@@ -20,6 +20,7 @@ import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeRequest.SortOrder;
 import io.jangada.kv.model.RangeRequest.SortTarget;
+import io.jangada.kv.model.RestoreRequest;
 import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
 import io.jangada.kv.model.TxnRequest;
@@ -45,6 +46,7 @@ public final class KvCommands {
     private static final int STATE_CHECK = 10;
     private static final int AUTHORIZED = 11;
     private static final int AUTH_CHANGE = 12;
+    private static final int RESTORE = 13;
 
     /**
      * The deepest nesting of transactions. It is more than {@link RequestRules#MAX_TXN_OPS} allows and safe for any
@@ -106,6 +108,11 @@ public final class KvCommands {
         }
         in.end();
         return request;
+    }
+
+    /** Returns whether a command starts an epoch. Only such a command raises the revision by more than one. */
+    public static boolean startsEpoch(byte[] command) {
+        return command.length > 1 && command[1] == RESTORE && decode(command) instanceof RestoreRequest.StartEpoch;
     }
 
     /** Decodes a committed command. A failure means a bug or a newer program version. */
@@ -193,6 +200,9 @@ public final class KvCommands {
         } else if (request instanceof AuthRequest change) {
             out.octet(AUTH_CHANGE);
             AuthCommands.write(out, change);
+        } else if (request instanceof RestoreRequest change) {
+            out.octet(RESTORE);
+            RestoreCommands.write(out, change);
         } else {
             throw new IllegalArgumentException("an empty operation cannot be proposed; RequestRules.check rejects it");
         }
@@ -286,6 +296,7 @@ public final class KvCommands {
                         ? new StateMarkRequest(in.bytes(), in.number())
                         : new StateReportRequest(in.number(), in.number(), in.number());
             case AUTH_CHANGE -> AuthCommands.read(in);
+            case RESTORE -> RestoreCommands.read(in);
             default -> throw in.wrong("unknown request type " + kind);
         };
     }

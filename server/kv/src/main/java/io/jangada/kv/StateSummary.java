@@ -14,8 +14,15 @@ import java.util.function.BiConsumer;
  * @param revision the revision of the last change
  * @param compactRevision the oldest revision that can be read; −1 before the first compaction
  * @param keys the number of keys that have a value
+ * @param members the voters of its cluster in the form of {@code initial-cluster}; empty if they are unknown
  */
-public record StateSummary(long appliedIndex, long appliedTerm, long revision, long compactRevision, long keys) {
+public record StateSummary(
+        long appliedIndex, long appliedTerm, long revision, long compactRevision, long keys, String members) {
+
+    /** Creates the summary of a state with unknown members. */
+    public StateSummary(long appliedIndex, long appliedTerm, long revision, long compactRevision, long keys) {
+        this(appliedIndex, appliedTerm, revision, compactRevision, keys, "");
+    }
 
     /**
      * Reads the stream to its end.
@@ -31,6 +38,11 @@ public record StateSummary(long appliedIndex, long appliedTerm, long revision, l
         StateReader.Contents contents = StateReader.check(state, receiver);
         Meta meta = contents.meta();
         return new StateSummary(
-                meta.appliedIndex(), meta.appliedTerm(), meta.revision(), meta.compactRevision(), contents.keys());
+                meta.appliedIndex(),
+                meta.appliedTerm(),
+                meta.revision(),
+                meta.compactRevision(),
+                contents.keys(),
+                contents.members());
     }
 }

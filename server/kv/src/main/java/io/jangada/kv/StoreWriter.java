@@ -84,6 +84,7 @@ final class StoreWriter {
     private void stateReplaced() {
         try (View view = generations.acquire()) {
             leases.reset(LeaseTable.all(view.records()));
+            leases.awaitHolders(tables.restore());
         }
         generations.current().compaction().removeBefore(compactRevision());
         limitCache();
@@ -120,7 +121,8 @@ final class StoreWriter {
                 makeRoom();
             }
             hasAdded = false;
-            batch = new ApplyBatch(generations.acquire(), tables.auth(), tables.alarms(), leases::find);
+            batch = new ApplyBatch(
+                    generations.acquire(), tables.auth(), tables.alarms(), tables.restore(), leases::find);
         }
         return batch;
     }
@@ -162,6 +164,7 @@ final class StoreWriter {
             generations.current().views().commit(commands, index, term);
             knownTerm = commands.meta().knownTerm();
             leases.changed(commands.leases(), commands.postponesLeases());
+            leases.awaitHolders(commands.restore());
             dropBatch();
             failed = false;
             generations.current().compaction().removeBefore(commands.meta().compactRevision());

@@ -217,7 +217,7 @@ class SnapshotTest {
             snapshot = snapshot(store);
         }
         assertRefused(changed(snapshot, 0, 'X'), 7, "does not start with the marker");
-        assertRefused(changed(snapshot, 7, 9), 7, "format version 9, but this program reads only versions up to 4");
+        assertRefused(changed(snapshot, 7, 9), 7, "format version 9, but this program reads only versions up to 5");
         assertRefused(changed(snapshot, 42, 'x'), 7, "out of order or of an unknown type");
         assertRefused(changed(snapshot, snapshot.length - 1, 99), 7, "it contains 2 records, but should have 99");
         assertRefused(Arrays.copyOf(snapshot, snapshot.length + 1), 7, "more data follows its end");

@@ -334,7 +334,6 @@ public final class JangadaServer implements AutoCloseable {
                 config.limits(),
                 budget,
                 config.timing(),
-                data.restoredAt(),
                 config.storage().retained(),
                 startArchive(started, identity));
     }

@@ -13,6 +13,7 @@ import io.jangada.server.cluster.LeaseExpiry;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberAnnouncement;
 import io.jangada.server.cluster.MovedMembers;
+import io.jangada.server.cluster.RestoreUpkeep;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
 import java.util.List;
@@ -41,6 +42,7 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
                 IndexQuota.announcement());
         DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(backend.node(), backend.store());
         LeaseExpiry.begin(backend, timers.get());
+        RestoreUpkeep.begin(backend, timers.get());
         new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), config.history()).begin();
         new TokenUpkeep(backend.access().tokens(), requests, timers.get()).begin();
         backend.rebuild().begin(timers.get()).thenRun(() -> {

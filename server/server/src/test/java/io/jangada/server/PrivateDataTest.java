@@ -8,7 +8,6 @@ import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.Restoration;
-import io.jangada.server.data.RevisionBump;
 import io.jangada.server.data.SampleBackup;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -41,7 +40,7 @@ class PrivateDataTest {
         Files.writeString(temp.resolve("backup.part"), "left by a crash");
         allowAll(temp.resolve("backup.part"));
         backup.save(() -> new ByteArrayInputStream(content), false);
-        Restoration.run(backup, config(), RevisionBump.NONE);
+        Restoration.run(backup, config());
         assertPrivate(temp);
 
         JangadaServer.start(config(), new IgnoredEvents()).close();

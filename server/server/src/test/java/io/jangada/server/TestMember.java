@@ -27,7 +27,6 @@ import io.jangada.server.config.TokenSettings;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -72,7 +71,6 @@ public final class TestMember implements AutoCloseable {
                         ApiVersion.DEFAULT),
                 budget,
                 Timing.DEFAULT,
-                Instant.EPOCH,
                 2,
                 null);
         backend.rebuild().caughtUp(0);

@@ -82,7 +82,7 @@ public final class Applier<R> extends SignalledWorker {
                 start,
                 skips,
                 overdue,
-                new EpochSnapshot(config, stateMachine, ports.snapshots(), writer, start, this::wake),
+                new EpochSnapshot(stateMachine, ports.snapshots(), writer, start, this::wake),
                 this::wake);
         this.stages = new CommandStages(parts.meters());
         this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, stages);

@@ -9,7 +9,6 @@ import io.jangada.core.membership.Epochs;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.node.NodeConfig;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.disk.SnapshotWorker;
 import java.util.List;
@@ -34,7 +33,6 @@ final class EpochSnapshot {
         }
     }
 
-    private final boolean enabled;
     private final StateMachine<?> machine;
     private final SnapshotStore store;
     private final SnapshotWorker writer;
@@ -48,13 +46,11 @@ final class EpochSnapshot {
     private volatile boolean stored;
 
     EpochSnapshot(
-            NodeConfig config,
             StateMachine<?> machine,
             SnapshotStore store,
             SnapshotWorker writer,
             StartState state,
             Runnable wake) {
-        this.enabled = config.raft().options().startsEpochs();
         this.machine = machine;
         this.store = store;
         this.writer = writer;
@@ -65,7 +61,7 @@ final class EpochSnapshot {
     /** Returns whether an ordinary snapshot of this term would hide that the log awaits an epoch. */
     boolean isAwaitedIn(long term) {
         long newest = store.newest().map(SnapshotMeta::term).orElse(0L);
-        return enabled && Epochs.awaits(Math.max(snapshotTerm, newest), term);
+        return Epochs.awaits(Math.max(snapshotTerm, newest), term);
     }
 
     /** Returns whether the next entry to apply is a jump. The snapshot is then due. */

@@ -6,6 +6,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.StorageSpace;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.membership.Epochs;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
@@ -232,8 +233,7 @@ public final class Standing {
         return rejection == null
                         && raft.awaitsEpoch()
                         && !status.raft().leader().isNone()
-                ? "the start of an epoch after the restore or recovery. If this lasts, check that all members run"
-                        + " release 0.8.0 or later, and that their clocks agree"
+                ? Epochs.WAIT
                 : life.waitingFor();
     }
 

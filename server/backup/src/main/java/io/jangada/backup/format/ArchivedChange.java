@@ -1,5 +1,6 @@
 package io.jangada.backup.format;
 
+import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,6 +54,11 @@ public record ArchivedChange(long index, long revision, long timeMillis, Bytes c
                 .putInt(check())
                 .array());
         out.write(command.array());
+    }
+
+    /** Returns by how much this command can raise the revision. */
+    public long maxRevisionStep() {
+        return KvCommands.startsEpoch(command.array()) ? revision : 1;
     }
 
     public ArchivedChange at(long millis) {

@@ -186,6 +186,11 @@ public final class ArchiveReplay implements AutoCloseable {
                     }
                     return true;
                 }
+                if (change.revision() > goal.revision() && change.maxRevisionStep() > 1) {
+                    throw new ArchiveException("the timeline has no revision " + goal.revision() + ": a recovery has"
+                            + " raised the revision from " + position.revision() + " to " + change.revision()
+                            + ". Choose one of these");
+                }
                 applyChange(segment, change, observer);
                 change = following(change, segment, data, goal);
             }

@@ -194,14 +194,6 @@ public final class BackupArchive implements AutoCloseable {
                         .collect(Collectors.joining("; ")));
     }
 
-    /** Returns the highest revision that a client of any of these clusters is known to have seen. */
-    long highestRevision() {
-        return timelines.stream()
-                .mapToLong(each -> endOf(each).revision())
-                .max()
-                .orElse(0);
-    }
-
     @Override
     public void close() {
         reader.downloads().close();

@@ -3,6 +3,7 @@ package io.jangada.backup.read;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.backup.format.ArchivedChange;
+import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.Bytes;
@@ -10,6 +11,7 @@ import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.RangeRequest;
+import io.jangada.kv.model.RestoreRequest;
 import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
@@ -23,13 +25,15 @@ import java.util.function.Consumer;
 public final class KeyHistory implements ArchiveReplay.Observer {
     private static final long POLL_BYTES = 1 << 20;
 
-    private final Watch watch;
+    private final KeyValueStore store;
+    private final Query query;
     private final long sinceMillis;
     private final Consumer<Line> receiver;
 
     /** The causes of the revisions in the current batch. */
     private final Map<Long, Cause> causes = new HashMap<>();
 
+    private Watch watch;
     private long revision;
 
     /**
@@ -46,11 +50,13 @@ public final class KeyHistory implements ArchiveReplay.Observer {
     /** The keys of a range as in a {@link RangeRequest}, and the time from which on their changes are wanted. */
     public record Query(Bytes key, Bytes rangeEnd, Instant since) {}
 
-    private KeyHistory(Watch watch, long revision, long sinceMillis, Consumer<Line> receiver) {
-        this.watch = watch;
-        this.revision = revision;
-        this.sinceMillis = sinceMillis;
+    private KeyHistory(KeyValueStore store, Query query, Consumer<Line> receiver) {
+        this.store = store;
+        this.query = query;
+        this.revision = store.revision();
+        this.sinceMillis = query.since().toEpochMilli();
         this.receiver = receiver;
+        this.watch = store.watches().open(query.key(), query.rangeEnd(), 0, false, () -> {});
     }
 
     /** Passes the changes in a span to the receiver, in order. */
@@ -58,10 +64,11 @@ public final class KeyHistory implements ArchiveReplay.Observer {
             throws IOException {
         replay.load(
                 span.basesOf(RestoreGoal.ofTime(query.since().minusMillis(1))).get(0));
-        try (Watch watch = replay.store().watches().open(query.key(), query.rangeEnd(), 0, false, () -> {})) {
-            KeyHistory history = new KeyHistory(
-                    watch, replay.position().revision(), query.since().toEpochMilli(), receiver);
+        KeyHistory history = new KeyHistory(replay.store(), query, receiver);
+        try {
             replay.apply(span.segmentsAfter(replay.position()), RestoreGoal.LATEST, history);
+        } finally {
+            history.watch.close();
         }
     }
 
@@ -75,11 +82,16 @@ public final class KeyHistory implements ArchiveReplay.Observer {
             boolean endsLease = request.content() instanceof LeaseRevokeRequest;
             causes.put(revision, new Cause(Instant.ofEpochMilli(change.timeMillis()), user, endsLease));
         }
-        return request.content() instanceof CompactRequest;
+        return request.content() instanceof CompactRequest || request instanceof RestoreRequest.StartEpoch;
     }
 
     @Override
     public void batchApplied() {
+        long epoch = store.restoreState().epochRevision();
+        if (watch.nextRevision() < epoch) {
+            watch.close();
+            watch = store.watches().open(query.key(), query.rangeEnd(), epoch, false, () -> {});
+        }
         for (WatchBatch batch = watch.pollPart(POLL_BYTES);
                 !batch.events().isEmpty();
                 batch = watch.pollPart(POLL_BYTES)) {

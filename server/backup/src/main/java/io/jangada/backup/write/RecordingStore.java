@@ -2,9 +2,9 @@ package io.jangada.backup.write;
 
 import io.jangada.api.ForwardingStateMachine;
 import io.jangada.api.StateFile;
-import io.jangada.api.internal.WithoutEpochs;
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchivedChange;
+import io.jangada.core.membership.Epochs;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.AuthRequest;
@@ -12,6 +12,7 @@ import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.RestoreRequest;
 import io.jangada.storage.device.RealDisk;
 import io.jangada.storage.disk.Disk;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import java.util.List;
 /**
  * The state machine of a member with an archive: its store, whose changes it also records. It does not close the store.
  */
-public final class RecordingStore extends ForwardingStateMachine<KvResponse> implements WithoutEpochs, AutoCloseable {
+public final class RecordingStore extends ForwardingStateMachine<KvResponse> implements AutoCloseable {
     final KeyValueStore store;
     final ChangeBuffer buffer;
     final Disk disk;
@@ -51,6 +52,12 @@ public final class RecordingStore extends ForwardingStateMachine<KvResponse> imp
         return response;
     }
 
+    /** Records the epoch as a command, so that a replay raises the revision too. */
+    @Override
+    public void epochStarted(long index, long term, long start) {
+        apply(index, term, KvCommands.encode(new RestoreRequest.StartEpoch(start)));
+    }
+
     /** With this key, a reader of the archive could identify as any user. A restored cluster creates another one. */
     private static KvRequest withoutTokenKey(KvRequest request) {
         if (request instanceof AuthorizedRequest authorized) {
@@ -71,14 +78,25 @@ public final class RecordingStore extends ForwardingStateMachine<KvResponse> imp
 
     @Override
     public void restore(long index, long term, InputStream state) throws IOException {
-        buffer.skipTo(index);
+        continueAt(index, term);
         store.restore(index, term, state);
     }
 
     @Override
     public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
-        buffer.skipTo(index);
+        continueAt(index, term);
         store.restoreFiles(index, term, files);
+    }
+
+    /** The snapshot at the start of an epoch has no further changes if this store has raised its revision to it. */
+    private void continueAt(long index, long term) {
+        if (Epochs.mayStartAt(index, term)
+                && store.restoreState().epochRevision() == index
+                && store.lastApplied() < index) {
+            buffer.endBatch(index);
+        } else {
+            buffer.skipTo(index);
+        }
     }
 
     @Override

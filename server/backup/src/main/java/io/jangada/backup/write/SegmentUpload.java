@@ -186,7 +186,7 @@ final class SegmentUpload {
                 }
                 from = from.at(before.sinceMillis());
             }
-            requireRevision(change.index(), change.revision(), 1);
+            requireRevision(change.index(), change.revision(), change.maxRevisionStep());
             change.writeTo(out);
             id.add(change.checksum());
             last = new ArchivePoint(change.index(), change.timeMillis(), change.revision(), 0);
@@ -204,8 +204,8 @@ final class SegmentUpload {
             return new ArchivePoint(point.index(), millis, point.revision(), id.finish());
         }
 
-        /** {@code jangada recover} can raise the revision without a command. */
-        private void requireRevision(long index, long revision, int maxStep) throws IOException {
+        /** {@code jangada recover} of release 0.7.0 can raise the revision without a command. */
+        private void requireRevision(long index, long revision, long maxStep) throws IOException {
             if (revision < last.revision() || revision > last.revision() + maxStep) {
                 source.buffer.forget(index);
                 throw new ArchiveException("the revision has changed from " + last.revision() + " to " + revision

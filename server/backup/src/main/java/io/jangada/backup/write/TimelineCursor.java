@@ -160,7 +160,7 @@ final class TimelineCursor {
         long revision = source.store.revision();
         ArchivedChange next = source.buffer.firstChange(point.index(), source.lastApplied());
         long step = (next == null ? revision : next.revision()) - point.revision();
-        return step == 0 || (step == 1 && next != null);
+        return step == 0 || (step > 0 && next != null && step <= next.maxRevisionStep());
     }
 
     /** Records a segment of this member. */

@@ -2,17 +2,23 @@ package io.jangada.backup.write;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.backup.read.ArchiveReplay;
 import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
+import io.jangada.backup.read.KeyHistory;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.write.ArchiveRig.RigMember;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.RestoreRequest;
 import io.jangada.kv.model.StateMarkRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -128,6 +134,31 @@ final class ArchivePromisesTest extends WithRigs {
         try (BackupArchive archive = rig.open()) {
             return rig.restore(archive.named(timeline.name().toString()), RestoreGoal.LATEST);
         }
+    }
+
+    @Test
+    void theArchiveContinuesAcrossTheStartOfAnEpoch() throws IOException {
+        ArchiveRig rig = rig();
+        RigMember leader = rig.leader();
+        rig.put("key", "before");
+        rig.commit(new RestoreRequest.StartEpoch(5_000));
+        rig.put("key", "after");
+        leader.awaitArchived();
+
+        rig.assertComplete(1);
+        assertThat(rig.restore(rig.timeline(), RestoreGoal.ofRevision(2))).isEqualTo(rig.hashAt(2));
+        assertThatThrownBy(() -> rig.restore(rig.timeline(), RestoreGoal.ofRevision(3)))
+                .hasMessageContaining("from 2 to 5000");
+        List<Long> revisions = new ArrayList<>();
+        try (BackupArchive archive = rig.open();
+                ArchiveReplay replay = new ArchiveReplay(archive, rig.timeline(), rig.report)) {
+            KeyHistory.run(
+                    replay,
+                    rig.timeline().spans().get(0),
+                    new KeyHistory.Query(Bytes.of("key"), Bytes.EMPTY, Instant.EPOCH),
+                    line -> revisions.add(line.event().kv().modRevision()));
+        }
+        assertThat(revisions).containsExactly(2L, 5_001L);
     }
 
     /** The log has lost its end, and the recovered cluster commits other commands at the same indexes. */

@@ -11,7 +11,6 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.server.data.ArchivedState;
 import io.jangada.server.data.Restoration;
-import io.jangada.server.data.RevisionBump;
 import java.io.IOException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,30 +23,36 @@ public final class ArchiveRestore {
     @Mixin
     private ArchiveOptions options = new ArchiveOptions();
 
+    @Mixin
+    private EtcdutlOptions etcdutl = new EtcdutlOptions();
+
     @Option(
             names = "--keep-revision",
-            description =
-                    "With an archive: keep the revision and the history. Watches of clients can then miss changes.")
+            description = "Keep the revision, the history and the leases, for a planned move. Use it only if no client"
+                    + " has seen a later write. Otherwise watches can miss changes, and a lock can have two holders.")
     private boolean keepsRevision;
 
-    /** The restored member, its moment, and by how much its revision was raised. */
-    public record Result(Restoration.Restored restored, RevisionBump bump, String moment) {}
+    /** The restored member and its moment. */
+    public record Result(Restoration.Restored restored, String moment) {}
 
     /** Checks the options before any work. */
-    public void check(boolean isArchive, RevisionBump chosen) {
-        if (!isArchive && (moment.isGiven() || options.isGiven() || keepsRevision)) {
-            throw new ConfigException(
-                    "--time, --revision, --index, --timeline, --identity and --keep-revision need the URL of an"
-                            + " archive: file:/FOLDER or s3://BUCKET/PREFIX. A backup file has only one moment.");
+    public void check(boolean isArchive) {
+        if (!isArchive && (moment.isGiven() || options.isGiven())) {
+            throw new ConfigException("--time, --revision, --index, --timeline and --identity need the URL of an"
+                    + " archive: file:/FOLDER or s3://BUCKET/PREFIX. A backup file has only one moment.");
         }
-        if (keepsRevision && !chosen.isNone()) {
+        if (keepsRevision && etcdutl.isGiven()) {
             throw new ConfigException("--keep-revision and --bump-revision exclude each other. Give only one of them.");
         }
         moment.goal();
     }
 
-    /** Creates the data folder. Without a chosen bump, the revision is raised above all in the archive. */
-    public Result run(String url, ServerConfig config, RevisionBump chosen, ReplayReport report) {
+    public boolean keepsRevision() {
+        return keepsRevision;
+    }
+
+    /** Creates the data folder. */
+    public Result run(String url, ServerConfig config, Restoration.Choices choices, ReplayReport report) {
         RestoreGoal goal = moment.goal();
         try (BackupArchive archive = options.open(url)) {
             Restoration.check(config);
@@ -57,22 +62,16 @@ public final class ArchiveRestore {
                 report.warn("the timeline ends at " + plan.timeline().end() + ", before that time. Release 0.4.0 has"
                         + " not recorded whether the cluster was idle after that, or its archive had stalled");
             }
-            RevisionBump bump = keepsRevision || !chosen.isNone()
-                    ? chosen
-                    : new RevisionBump(Math.min(plan.bump(), RevisionBump.MAX_AMOUNT));
             ArchivedState state = new ArchivedState(archive, plan, report);
-            Restoration.Restored restored = Restoration.run(state, config, bump);
+            Restoration.Restored restored = Restoration.run(state, config, choices);
             String others = config.members().size() == 1
                     ? ""
                     : System.lineSeparator() + "Members with different states reject each other. Restore the"
                             + " others with: --timeline " + plan.timeline().name() + " --index "
                             + state.reached().index()
-                            + (bump.isNone()
-                                    ? " --keep-revision"
-                                    : " --bump-revision " + bump.amount() + " --mark-compacted");
+                            + (keepsRevision ? " --keep-revision" : "");
             return new Result(
                     restored,
-                    bump,
                     "The state is that of " + state.reached().time() + " in the timeline "
                             + plan.timeline().name() + "." + others);
         } catch (IOException e) {

@@ -5,6 +5,8 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.etcd.admin.AdminGrpc;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.admin.ChangeResponse;
+import io.jangada.etcd.admin.EndLeaseWaitRequest;
+import io.jangada.etcd.admin.EndLeaseWaitResponse;
 import io.jangada.etcd.admin.FullBackupRequest;
 import io.jangada.etcd.admin.FullBackupResponse;
 import io.jangada.etcd.admin.MemberState;
@@ -86,6 +88,11 @@ public final class AdminClient {
                 stub -> stub.fullBackup(
                         FullBackupRequest.newBuilder().setTicket(ticket).build()),
                 "");
+    }
+
+    /** Ends the wait for the holders of leases from before a restore or recovery. */
+    public EndLeaseWaitResponse endLeaseWait() {
+        return call(stub -> stub.endLeaseWait(EndLeaseWaitRequest.getDefaultInstance()), ". Repeat the command.");
     }
 
     /** Changes the membership. */

@@ -24,6 +24,9 @@ public final class BackupReport {
                     case ETCD_BACKUP -> "a server, in the format of etcd";
                     case ETCD_DATABASE -> "the data folder of an etcd member";
                 });
+        if (!info.state().members().isEmpty()) {
+            table.row("members", info.state().members());
+        }
         table.row("memory", info.memory().text());
         return table;
     }
@@ -41,6 +44,9 @@ public final class BackupReport {
             json.name("raftTerm").value(header.term());
             json.name("cluster_id").value(JsonLine.unsigned(header.cluster().value()));
             json.name("member_id").value(JsonLine.unsigned(header.member().value()));
+            if (!info.state().members().isEmpty()) {
+                json.name("members").value(info.state().members());
+            }
             json.name("indexBytes").value(info.memory().indexBytes());
             json.name("memoryBytes").value(info.memory().serverBytes());
             json.endObject();

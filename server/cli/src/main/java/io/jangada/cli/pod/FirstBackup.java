@@ -12,7 +12,6 @@ import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.Restoration;
-import io.jangada.server.data.RevisionBump;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param source a file, or the URL of an archive
  */
-public record FirstBackup(String source, ArchiveRestore archive, RevisionBump bump) {
+public record FirstBackup(String source, ArchiveRestore archive) {
     private static final Logger LOG = LoggerFactory.getLogger(FirstBackup.class);
 
     /** Restores the backup into a folder, for a cluster whose only member is this server. Returns its identity. */
@@ -41,10 +40,11 @@ public record FirstBackup(String source, ArchiveRestore archive, RevisionBump bu
                         Setting.INITIAL_CLUSTER_TOKEN, UUID.randomUUID().toString())
                 .forEach((setting, value) -> settings.put(setting, value, "jangada pod"));
         ServerConfig alone = ConfigReader.readForRestore(null, settings, Map.of());
+        Restoration.Choices choices = new Restoration.Choices(archive.keepsRevision(), true);
         Restoration.Restored restored = ArchiveUrl.isUrl(source)
-                ? archive.run(source, alone, bump, new ProgressLines(new PrintWriter(System.err, true, UTF_8)))
+                ? archive.run(source, alone, choices, new ProgressLines(new PrintWriter(System.err, true, UTF_8)))
                         .restored()
-                : Restoration.run(new BackupFile(Path.of(source)), alone, bump);
+                : Restoration.run(new BackupFile(Path.of(source)), alone, choices);
         restored.info().notes().forEach(note -> LOG.warn("{}", note));
         LOG.info(
                 "restored revision {} with {} keys from the backup",

@@ -2,6 +2,7 @@ package io.jangada.kv.lease;
 
 import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.LeaseRevokeRequest;
+import io.jangada.kv.model.RestoreState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -51,6 +52,12 @@ public final class LeaseTimes {
     private long overdueUntil;
 
     private long queueChanges;
+    private long longestHeldSeconds;
+
+    /** The epoch whose wait for the holders of lost leases runs, or 0. */
+    private long waitingEpoch;
+
+    private long waitEnd;
 
     /** Creates an empty collection with a source of nanoseconds that never goes back. */
     public LeaseTimes(LongSupplier nanoClock) {
@@ -71,8 +78,7 @@ public final class LeaseTimes {
 
         void renew(Lease renewed, long now) {
             lease = renewed;
-            // The longest time to live is 285 years, near the end of the range.
-            end = now + Math.min(renewed.ttlSeconds() * NANOS_PER_SECOND, Long.MAX_VALUE - now);
+            end = endOf(renewed.ttlSeconds(), now);
         }
 
         long queuedUntil() {
@@ -82,6 +88,31 @@ public final class LeaseTimes {
         long id() {
             return lease.id();
         }
+    }
+
+    private static long endOf(long seconds, long now) {
+        // The longest time to live is 285 years, near the end of the range.
+        return now + Math.min(seconds * NANOS_PER_SECOND, Long.MAX_VALUE - now);
+    }
+
+    /** Starts or ends the wait for the holders of lost leases. Like a lease, it has its whole time after a restart. */
+    public synchronized void awaitHolders(RestoreState state) {
+        if (state.waitSeconds() == 0) {
+            waitingEpoch = 0;
+        } else if (waitingEpoch != state.epochIndex()) {
+            waitingEpoch = state.epochIndex();
+            waitEnd = endOf(state.waitSeconds(), clock.nanos());
+        }
+    }
+
+    /** Returns the rest of that wait in seconds, rounded up; −1 if there is no wait. */
+    public synchronized long remainingWaitSeconds() {
+        return waitingEpoch == 0 ? -1 : -Math.floorDiv(Math.min(0, clock.nanos() - waitEnd), NANOS_PER_SECOND);
+    }
+
+    /** Returns the longest time to live of the short or renewed leases that this node has seen since its start. */
+    public synchronized long longestHeldSeconds() {
+        return longestHeldSeconds;
     }
 
     /** Replaces all leases; each gets its whole time. */
@@ -102,6 +133,9 @@ public final class LeaseTimes {
         }
         long now = clock.nanos();
         Countdown known = countdowns.get(lease.id());
+        if (known != null || lease.isShort()) {
+            longestHeldSeconds = Math.max(longestHeldSeconds, lease.ttlSeconds());
+        }
         if (known == null) {
             Countdown fresh = new Countdown(lease, now);
             countdowns.put(lease.id(), fresh);

@@ -1,6 +1,6 @@
 package io.jangada.kv.model;
 
-/** The reasons why the store rejects a request. The texts are exactly those of etcd, because clients compare them. */
+/** The reasons why the store rejects a request. etcd's reasons have its exact texts, because clients compare them. */
 public enum KvError {
     EMPTY_KEY("etcdserver: key is not provided"),
     KEY_NOT_FOUND("etcdserver: key not found"),
@@ -12,6 +12,8 @@ public enum KvError {
     LEASE_NOT_FOUND("etcdserver: requested lease not found"),
     LEASE_EXISTS("etcdserver: lease already exists"),
     LEASE_TTL_TOO_LARGE("etcdserver: too large lease TTL"),
+    LEASES_WAIT("etcdserver: the cluster was restored or recovered, and grants no leases until the earlier ones have"
+            + " expired. 'jangada status' shows the remaining time"),
     COMPACTED("etcdserver: mvcc: required revision has been compacted"),
     FUTURE_REVISION("etcdserver: mvcc: required revision is a future revision"),
     USER_EMPTY("etcdserver: user name is empty"),

@@ -17,6 +17,7 @@ public sealed interface KvRequest
                 StateMarkRequest,
                 StateReportRequest,
                 AuthRequest,
+                RestoreRequest,
                 AuthorizedRequest {
 
     /** Returns the request to execute, without the user on whose behalf that happens. */

@@ -6,4 +6,12 @@ package io.jangada.kv.model;
  * @param ttlSeconds the time between the last renewal and the end
  * @param renewedAt the index of the log entry that granted the lease or renewed it last
  */
-public record Lease(long id, long ttlSeconds, long renewedAt) {}
+public record Lease(long id, long ttlSeconds, long renewedAt) {
+    /** Locks have short or renewed leases. A longer lease that is never renewed only limits the life of its keys. */
+    private static final long SHORT_SECONDS = 300;
+
+    /** Returns whether this lease can hold a lock even if it is never renewed. */
+    public boolean isShort() {
+        return ttlSeconds <= SHORT_SECONDS;
+    }
+}

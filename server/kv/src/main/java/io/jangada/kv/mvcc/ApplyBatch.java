@@ -22,6 +22,8 @@ import io.jangada.kv.model.LeaseRenewRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
+import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RestoreState;
 import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
 import io.jangada.kv.model.TxnRequest;
@@ -35,6 +37,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * readers see none of them yet. Not thread-safe.
  */
 public final class ApplyBatch implements AutoCloseable {
+    /** The raise of a revision that is ahead of the time, as for the index of such a log. */
+    private static final long BLIND_STEP = 1_000_000_000;
+
     private final View state;
     private final Draft draft;
     private final Overlay overlay;
@@ -50,6 +56,7 @@ public final class ApplyBatch implements AutoCloseable {
     private Meta meta;
     private AuthState auth;
     private List<Alarm> alarms;
+    private RestoreState restore;
     private boolean postponesLeases;
 
     /**
@@ -57,7 +64,13 @@ public final class ApplyBatch implements AutoCloseable {
      *
      * @param knownLeases returns a lease of that view, or null
      */
-    public ApplyBatch(View state, AuthState auth, List<Alarm> alarms, LongFunction<@Nullable Lease> knownLeases) {
+    public ApplyBatch(
+            View state,
+            AuthState auth,
+            List<Alarm> alarms,
+            RestoreState restore,
+            LongFunction<@Nullable Lease> knownLeases) {
+        this.restore = restore;
         this.knownLeases = knownLeases;
         this.state = state;
         this.draft = new Draft(state);
@@ -85,6 +98,11 @@ public final class ApplyBatch implements AutoCloseable {
     /** Returns the alarms after the commands so far. */
     public List<Alarm> alarms() {
         return alarms;
+    }
+
+    /** Returns the facts for restores after the commands so far. */
+    public RestoreState restore() {
+        return restore;
     }
 
     /** Returns the users, roles and permissions after the commands so far. */
@@ -123,7 +141,7 @@ public final class ApplyBatch implements AutoCloseable {
 
     private KvResponse execute(long index, KvRequest request) {
         if (request instanceof PutRequest put) {
-            KvException.throwIf(put.lease() == 0 || lease(put.lease()) != null ? null : KvError.LEASE_NOT_FOUND);
+            KvException.throwIf(put.lease() == 0 || liveLease(put.lease()) != null ? null : KvError.LEASE_NOT_FOUND);
             return change(changes -> changes.put(put));
         }
         if (request instanceof DeleteRangeRequest delete) {
@@ -140,6 +158,7 @@ public final class ApplyBatch implements AutoCloseable {
             return RangeRead.outline(meta.revision());
         }
         if (request instanceof LeaseGrantRequest grant) {
+            KvException.throwIf(restore.waitSeconds() == 0 ? null : KvError.LEASES_WAIT);
             Lease lease = LeaseTable.grant(overlay, grant, lease(grant.id()) != null, index);
             leases.put(lease.id(), lease);
             return new KvResponse.LeaseGrant(meta.revision(), lease.id(), lease.ttlSeconds());
@@ -161,6 +180,11 @@ public final class ApplyBatch implements AutoCloseable {
             AuthTable.write(overlay, before, auth);
             return new KvResponse.AuthChange(meta.revision());
         }
+        if (request instanceof RestoreRequest change) {
+            restore = restoreAfter(change, index);
+            RestoreTable.write(overlay, restore);
+            return new KvResponse.RestoreChange(meta.revision());
+        }
         if (request instanceof StateMarkRequest || request instanceof StateReportRequest) {
             return new KvResponse.StateCheck(meta.revision());
         }
@@ -169,7 +193,7 @@ public final class ApplyBatch implements AutoCloseable {
 
     private KvResponse transact(TxnRequest request) {
         Transaction transaction = Transaction.choose(draft, request, unused -> {});
-        KvException.throwIf(transaction.check(draft, meta, id -> lease(id) != null));
+        KvException.throwIf(transaction.check(draft, meta, id -> liveLease(id) != null));
         Runnable revert = request.hasOperation(Transaction::needsExistingKey) ? draft.savepoint() : () -> {};
         try {
             return change(transaction::carryOut);
@@ -190,11 +214,42 @@ public final class ApplyBatch implements AutoCloseable {
         return changed.renewedAt() == 0 ? null : changed;
     }
 
+    /**
+     * Returns a lease unless it is older than the epoch. The holder of such a lease may have taken a lock in the lost
+     * history, and notices that loss only if its renewal fails.
+     */
+    private @Nullable Lease liveLease(Long id) {
+        Lease lease = lease(id);
+        return lease != null && lease.renewedAt() > restore.epochIndex() ? lease : null;
+    }
+
+    private RestoreState restoreAfter(RestoreRequest request, long index) {
+        if (request instanceof RestoreRequest.StartEpoch epoch) {
+            long revision = epoch.start() >= meta.revision() ? epoch.start() : meta.revision() + BLIND_STEP;
+            meta = meta.revised(revision, revision);
+            long seconds = Math.max(restore.leaseSeconds(), longestShortLease());
+            return new RestoreState(seconds, restore.members(), index, revision, seconds);
+        }
+        return request instanceof RestoreRequest.Prepare facts
+                ? restore.after(facts)
+                : restore.after((RestoreRequest.EndWait) request);
+    }
+
+    /** A file of etcd or of release 0.7.0 has no {@link RestoreState}, so only its leases show how long locks last. */
+    private long longestShortLease() {
+        return Stream.concat(LeaseTable.all(state.records()).stream(), leases.values().stream())
+                .map(stored -> leases.getOrDefault(stored.id(), stored))
+                .filter(Lease::isShort)
+                .mapToLong(Lease::ttlSeconds)
+                .max()
+                .orElse(0);
+    }
+
     private KvResponse renew(LeaseRenewRequest request, long index) {
         postponesLeases |= request.ids().isEmpty();
         List<Long> ttl = new ArrayList<>(request.ids().size());
         for (Long id : request.ids()) {
-            Lease lease = lease(id);
+            Lease lease = liveLease(id);
             if (lease != null) {
                 leases.put(id, new Lease(id, lease.ttlSeconds(), index));
             }

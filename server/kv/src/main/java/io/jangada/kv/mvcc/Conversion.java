@@ -43,7 +43,7 @@ public final class Conversion {
         Engine fresh;
         try (Snapshot state = engine.snapshot()) {
             int format = Meta.formatOf(state);
-            if (format == Meta.FORMAT) {
+            if (format >= Meta.FORMAT) {
                 return engine;
             }
             Conversion conversion = new Conversion(engine, meta, room);

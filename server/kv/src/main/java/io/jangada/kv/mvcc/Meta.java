@@ -30,14 +30,20 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
 
     /** The format version of the records in the engine. Stores with earlier ones need a {@link Conversion}. */
     static final int FORMAT = 5;
+
+    /** The format version of an engine whose stream has {@link #FORMAT_OF_0_8}. Release 0.7.0 refuses to open it. */
+    private static final int NEWEST_FORMAT = 6;
     /** The format version of the stream of a new store. */
     public static final int FIRST_FORMAT = 1;
     /** The format version of the stream since the first lease. */
     public static final int FORMAT_WITH_LEASES = 2;
     /** The format version of the stream since the first alarm. */
     static final int FORMAT_WITH_ALARMS = 3;
-    /** The format version of the stream since the first user or role, and the newest that this code reads. */
+    /** The format version of the stream since the first user or role. */
     public static final int FORMAT_WITH_USERS = 4;
+
+    /** The format version of the stream since the first record of release 0.8.0. This code reads no newer one. */
+    static final int FORMAT_OF_0_8 = 5;
     /** Stores with the formats 1 to 4 add these bits to the version if they have a partial batch or periods. */
     private static final int FLAGS = 0x300;
 
@@ -96,11 +102,15 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
 
     /** Adds the records that describe a new store. */
     void writeFirst(Batch batch, int streamVersion) {
-        byte[] format = Arrays.copyOf(MAGIC, MAGIC.length + Integer.BYTES);
-        RecordKeys.putInt(format, MAGIC.length, FORMAT);
-        batch.put(RecordKeys.FORMAT, format);
+        batch.put(RecordKeys.FORMAT, formatRecord(streamVersion));
         batch.put(RecordKeys.STREAM_VERSION, new byte[] {(byte) streamVersion});
         writeTo(batch);
+    }
+
+    private static byte[] formatRecord(int streamVersion) {
+        byte[] format = Arrays.copyOf(MAGIC, MAGIC.length + Integer.BYTES);
+        RecordKeys.putInt(format, MAGIC.length, streamVersion < FORMAT_OF_0_8 ? FORMAT : NEWEST_FORMAT);
+        return format;
     }
 
     /** Returns the format version of a store. */
@@ -118,6 +128,7 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
     static void requireFormat(Overlay overlay, int version) {
         if (streamVersionOf(overlay.get(RecordKeys.STREAM_VERSION)) < version) {
             overlay.put(RecordKeys.STREAM_VERSION, new byte[] {(byte) version});
+            overlay.put(RecordKeys.FORMAT, formatRecord(version));
         }
     }
 
@@ -197,9 +208,9 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
             throw otherProgram(engine);
         }
         int version = RecordKeys.getInt(format, MAGIC.length) & ~FLAGS;
-        if (version < FIRST_FORMAT || version > FORMAT) {
+        if (version < FIRST_FORMAT || version > NEWEST_FORMAT) {
             throw new EngineException("the key-value store in " + engine.place() + " has format version " + version
-                    + ", but this program reads only versions up to " + FORMAT
+                    + ", but this program reads only versions up to " + NEWEST_FORMAT
                     + ". Start the newer program that wrote it");
         }
     }

@@ -24,6 +24,7 @@ final class RecordCheck {
             case RecordKeys.USER -> AuthRecords.user("", value);
             case RecordKeys.ROLE -> AuthRecords.role("", value);
             case RecordKeys.TOKEN -> AuthRecords.expiry(value);
+            case RecordKeys.RESTORE -> RestoreTable.decode(value);
             default -> {} // the other types allow any value
         }
     }

@@ -17,6 +17,7 @@ import java.util.Arrays;
  *       version that an event replaced; {@code 30 revision sub} the event; {@code 41 id key} a key of a lease.
  *   <li>In both: {@code 40 id} is a lease; {@code 42 type member} an alarm; {@code 43} to {@code 47} are the settings
  *       of authentication, users, roles, the key for tokens, and tokens whose validity was extended.
+ *       {@code 49} has the facts for restores.
  * </ul>
  *
  * <p>A user key inside a longer key is escaped so that the order is kept: 00 becomes 00 FF, and 00 01 marks the end.
@@ -41,6 +42,7 @@ public final class RecordKeys {
     public static final byte ROLE = 0x45;
     static final byte[] TOKEN_KEY = {0x46};
     static final byte TOKEN = 0x47;
+    static final byte RESTORE = 0x49;
     private static final byte ROW = 0x50;
     private static final byte VALUE = 0x51;
     private static final int POSITION_BYTES = 12;
@@ -58,7 +60,11 @@ public final class RecordKeys {
     /** Returns whether this record is part of the state of the key-value store, and not about its storage. */
     static boolean isData(byte[] recordKey) {
         byte type = recordKey[0];
-        return type == CURRENT || type == HISTORY || type == EVENT || (type >= LEASE && type <= TOKEN);
+        return type == CURRENT
+                || type == HISTORY
+                || type == EVENT
+                || (type >= LEASE && type <= TOKEN)
+                || type == RESTORE;
     }
 
     /** Returns whether the key of a {@linkplain #isData data record} has all the fields of its type. */
@@ -69,6 +75,7 @@ public final class RecordKeys {
             case LEASE -> recordKey.length == 9;
             case LEASED_KEY -> recordKey.length >= 9;
             case ALARM -> recordKey.length == 10;
+            case RESTORE -> recordKey.length == 1;
             default -> true;
         };
     }
@@ -224,7 +231,7 @@ public final class RecordKeys {
 
     /** Returns the first key after all records of a stream. */
     static byte[] storeEnd() {
-        return new byte[] {TOKEN + 1};
+        return new byte[] {RESTORE + 1};
     }
 
     public static byte[] leasedKey(long id, Bytes key) {

@@ -27,14 +27,15 @@ public final class StateReader {
     private byte[] previous = {};
     private long records;
     private long keys;
+    private String members = "";
 
     private StateReader(InputStream source, @Nullable Function<Meta, RecordImport> target) {
         this.in = new DataInputStream(new BufferedInputStream(source, BUFFER_BYTES));
         this.target = target;
     }
 
-    /** The result of a check: the log position and revisions of the state, and the number of keys that have a value. */
-    public record Contents(Meta meta, long keys) {}
+    /** The result of a check: the log position and revisions, the number of keys that have a value, and the voters. */
+    public record Contents(Meta meta, long keys, String members) {}
 
     /**
      * Fills the engine with the state in the stream and reads the stream to its end.
@@ -53,7 +54,7 @@ public final class StateReader {
     public static Contents check(InputStream source, BiConsumer<byte[], byte[]> receiver) throws IOException {
         StateReader reader = new StateReader(source, null);
         Meta meta = reader.fill(receiver);
-        return new Contents(meta, reader.keys);
+        return new Contents(meta, reader.keys, reader.members);
     }
 
     private Meta fill(BiConsumer<byte[], byte[]> receiver) throws IOException {
@@ -91,9 +92,9 @@ public final class StateReader {
             throw damaged("it does not start with the marker of such a snapshot");
         }
         int version = in.readInt();
-        if (version < Meta.FIRST_FORMAT || version > Meta.FORMAT_WITH_USERS) {
+        if (version < Meta.FIRST_FORMAT || version > Meta.FORMAT_OF_0_8) {
             throw new IOException("the snapshot of the key-value store has format version " + version
-                    + ", but this program reads only versions up to " + Meta.FORMAT_WITH_USERS
+                    + ", but this program reads only versions up to " + Meta.FORMAT_OF_0_8
                     + ". Start the newer program that wrote it");
         }
         return version;
@@ -120,6 +121,7 @@ public final class StateReader {
             previous = key;
             records++;
             keys += key[0] == RecordKeys.CURRENT ? 1 : 0;
+            members = key[0] == RecordKeys.RESTORE ? RestoreTable.decode(value).members() : members;
         }
         long expected = in.readLong();
         if (expected != records) {

@@ -41,7 +41,7 @@ public final class StateRecords {
         sendUpTo(RecordKeys.TOKEN_KEY);
     }
 
-    /** Passes on all records before this key. Keeps one value in memory. */
+    /** Passes on all records, except for those of tokens from this key on. Keeps one value in memory. */
     void sendUpTo(byte[] end) throws IOException {
         Index index = view.index();
         RowCursor current = index.versions(KeyRange.ALL, Moment.NOW);
@@ -65,6 +65,9 @@ public final class StateRecords {
             receiver.accept(RecordKeys.leasedKey(row.lease(), row.key()), NOTHING);
         }
         sendStored(RecordKeys.alarmBegin(), end);
+        if (end[0] <= RecordKeys.TOKEN) {
+            sendStored(new byte[] {RecordKeys.TOKEN + 1}, RecordKeys.storeEnd());
+        }
     }
 
     /** Returns whether a read or a watch can need a version after a compaction. */

@@ -160,7 +160,9 @@ public final class Watch implements AutoCloseable {
     }
 
     private Pending pending(View view, long oldest, int limit) {
-        if (next.revision() < oldest) {
+        // The client of an earlier watch can have seen lost changes, even if the range has no events in this history.
+        long epoch = watches.epochRevision.getAsLong();
+        if (next.revision() < oldest || (next.revision() < epoch && view.meta().compactRevision() >= epoch)) {
             return new Pending(List.of(), Math.max(oldest, view.meta().compactRevision()));
         }
         return new Pending(EventSearch.next(view.index(), subscribers.range(), next, limit), 0);

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,7 @@ public final class Watches {
 
     private final Supplier<@Nullable View> states;
     private final Executor executor;
+    final LongSupplier epochRevision;
     private final Map<Subscribers.Key, Subscribers> subscribers = new HashMap<>();
     private final RangeIndex index = new RangeIndex();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -74,8 +76,10 @@ public final class Watches {
      *
      * @param states provides a view of the store, which is closed after use; null if the store is closed
      * @param executor calls the listeners
+     * @param epochRevision returns the first revision of the latest epoch, at the latest when a view has it
      */
-    public Watches(Supplier<@Nullable View> states, Executor executor) {
+    public Watches(Supplier<@Nullable View> states, Executor executor, LongSupplier epochRevision) {
+        this.epochRevision = epochRevision;
         this.states = states;
         this.executor = executor;
     }

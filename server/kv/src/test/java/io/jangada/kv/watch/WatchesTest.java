@@ -119,7 +119,7 @@ class WatchesTest {
             Optional.ofNullable(afterState.poll()).ifPresent(Runnable::run);
             return requireNonNull(views.acquire());
         };
-        Watches own = new Watches(states, Runnable::run);
+        Watches own = new Watches(states, Runnable::run, () -> 0);
         Runnable change = () -> {
             apply(put("a", 1));
             own.changed();

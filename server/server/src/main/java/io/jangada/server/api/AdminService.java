@@ -19,6 +19,8 @@ import io.jangada.etcd.admin.Archive;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.admin.ChangeResponse;
 import io.jangada.etcd.admin.Disk;
+import io.jangada.etcd.admin.EndLeaseWaitRequest;
+import io.jangada.etcd.admin.EndLeaseWaitResponse;
 import io.jangada.etcd.admin.FullBackupRequest;
 import io.jangada.etcd.admin.FullBackupResponse;
 import io.jangada.etcd.admin.MemberState;
@@ -31,13 +33,18 @@ import io.jangada.etcd.admin.TransferResponse;
 import io.jangada.etcd.admin.UsageRequest;
 import io.jangada.etcd.admin.UsageResponse;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
 import io.jangada.kv.UsageQuery;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RestoreState;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.RootCalls;
 import io.jangada.server.api.call.StoreReads;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.auth.AccessControl;
+import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.Member;
@@ -74,6 +81,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final KeyUsage usage;
     private final KeyValueStore store;
     private final IndexQuota quota;
+    private final ClusterRequests<KvResponse> requests;
     private final @Nullable ArchiveThreads archive;
 
     AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits, KeyUsage usage) {
@@ -87,6 +95,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         this.usage = usage;
         this.store = backend.store();
         this.archive = backend.archive();
+        this.requests = backend.requests();
         this.quota = new IndexQuota(backend);
         this.reads = new StoreReads(backend.readPool());
     }
@@ -137,6 +146,22 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setDone(archive.hasFullBackup(ticket))
                     .setArchive(describe(archive.status()))
                     .build());
+        });
+    }
+
+    @Override
+    public void endLeaseWait(EndLeaseWaitRequest request, StreamObserver<EndLeaseWaitResponse> observer) {
+        UnaryCall<EndLeaseWaitResponse> call = UnaryCall.begin("lease end-wait", observer, limits);
+        asRoot.run(call, () -> {
+            RestoreState state = store.restoreState();
+            if (state.waitSeconds() == 0) {
+                call.reply(EndLeaseWaitResponse::getDefaultInstance);
+                return;
+            }
+            byte[] command = KvCommands.encode(new RestoreRequest.EndWait(state.epochIndex()));
+            call.replyAfter(
+                    requests.propose(command, call.deadlineNanos(), call.eventLoop()),
+                    done -> EndLeaseWaitResponse.newBuilder().setEnded(true).build());
         });
     }
 

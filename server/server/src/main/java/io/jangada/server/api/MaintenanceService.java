@@ -237,7 +237,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 .setIsLearner(clusterView.isLearner())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setDbSizeQuota(quotaBytes)
-                .addAllErrors(MemberProblems.of(status, alarms.all(), damage, backend.rebuild()))
+                .addAllErrors(MemberProblems.of(status, alarms.all(), damage, backend.rebuild(), store.leases()))
                 .build();
     }
 }

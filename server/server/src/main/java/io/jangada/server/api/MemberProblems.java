@@ -1,7 +1,9 @@
 package io.jangada.server.api;
 
 import io.jangada.api.NodeStatus;
+import io.jangada.core.membership.Epochs;
 import io.jangada.core.model.DiskStall;
+import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.Alarm;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Rebuild;
@@ -15,12 +17,21 @@ final class MemberProblems {
 
     private MemberProblems() {}
 
-    static List<String> of(NodeStatus status, List<Alarm> alarms, DamageWatch damage, Rebuild rebuild) {
+    static List<String> of(
+            NodeStatus status, List<Alarm> alarms, DamageWatch damage, Rebuild rebuild, LeaseTimes leases) {
         List<String> problems = new ArrayList<>();
         if (status.raft().leader().isNone()) {
             problems.add(ServerError.NO_LEADER.text());
         } else if (!rebuild.mayAnswer()) {
             problems.add(ServerError.REBUILDING.text());
+        }
+        if (rebuild.awaitsEpoch()) {
+            problems.add("the member waits for " + Epochs.WAIT);
+        }
+        long waitSeconds = leases.remainingWaitSeconds();
+        if (waitSeconds >= 0) {
+            problems.add("no leases are granted for another " + waitSeconds + " s, because clients can hold locks from"
+                    + " before the restore or recovery. If they have all stopped, run 'jangada lease end-wait'");
         }
         alarms.forEach(alarm -> problems.add(textOf(alarm)));
         damage.found().ifPresent(problems::add);

@@ -56,7 +56,6 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private static final long RECENT_BYTES = 2 << 20;
 
     private final WatchService service;
-    private final LostRevisionCheck lostRevisions;
     private final Caller caller = Caller.current();
     private final Map<Long, ClientWatch> watches = new LinkedHashMap<>();
     /** The watches that may have changes to deliver. */
@@ -81,7 +80,6 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     WatchStream(WatchService service, StreamObserver<WatchResponse> observer, OpenStreams streams) {
         super(observer, streams, service.backend());
         this.service = service;
-        this.lostRevisions = new LostRevisionCheck(service.backend(), eventLoop(), this::endAfterRestore);
     }
 
     @Override
@@ -163,28 +161,8 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             progress.periodic =
                     eventLoop().scheduleWithFixedDelay(progress::reportIdleWatches, nanos, nanos, TimeUnit.NANOSECONDS);
         }
-        lostRevisions.add(watch);
         enqueue(watch);
         ready();
-    }
-
-    /** Ends the watch as compacted, because clients then read the keys again. */
-    private void endAfterRestore(ClientWatch watch) {
-        if (unfinished != null) {
-            eventLoop().schedule(() -> endAfterRestore(watch), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        } else if (watches.get(watch.id()) == watch) {
-            remove(watch);
-            long revision = service.store().revision();
-            send(WatchResponse.newBuilder()
-                    .setHeader(header(revision))
-                    .setWatchId(watch.id())
-                    .setCanceled(true)
-                    .setCompactRevision(revision)
-                    .setCancelReason("etcdserver: the cluster was restored to a revision before the start of this"
-                            + " watch; read the keys again")
-                    .build());
-            ready();
-        }
     }
 
     /** Returns whether the end is before the key. The end {@code \0} stands for no end. */
@@ -225,7 +203,6 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         }
         watches.remove(watch.id());
         queue.remove(watch);
-        lostRevisions.remove(watch);
         unfinished = unfinished == watch ? null : unfinished;
         watch.position().close();
         charge().add(Use.LASTING, -watch.memoryBytes());
@@ -398,7 +375,6 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         watches.values().forEach(watch -> watch.position().close());
         watches.clear();
         queue.clear();
-        lostRevisions.clear();
         unfinished = null;
     }
 

@@ -4,6 +4,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
+import io.jangada.core.membership.Epochs;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -66,13 +67,32 @@ public final class Rebuild {
         awaitsComparison = true;
         Future<?> checks =
                 timer.scheduleWithFixedDelay(this::recordReplay, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        return requests.urgentBarrier(requests.deadlineAfter(Duration.ofDays(365)), timer)
+        return barrierInEpoch(timer)
                 .thenAcceptAsync(
                         index -> {
                             checks.cancel(false);
                             caughtUp(index);
                         },
                         timer);
+    }
+
+    /** After a restore or recovery, clients must not see the revision before its raise. */
+    private CompletableFuture<Long> barrierInEpoch(ScheduledExecutorService timer) {
+        boolean awaited = awaitsEpoch();
+        return requests.urgentBarrier(requests.deadlineAfter(Duration.ofDays(365)), timer)
+                .thenCompose(index -> {
+                    if (!awaited && !awaitsEpoch()) {
+                        return CompletableFuture.completedFuture(index);
+                    }
+                    CompletableFuture<Long> pause = new CompletableFuture<>();
+                    timer.schedule(() -> pause.complete(index), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                    return pause.thenCompose(unused -> barrierInEpoch(timer));
+                });
+    }
+
+    /** Returns whether the cluster was restored or recovered, and has a leader but no raised revision yet. */
+    public boolean awaitsEpoch() {
+        return Epochs.WAIT.equals(node.status().waitingFor());
     }
 
     /** A restart must not turn half of a catch-up into the data of the last run. */

@@ -59,7 +59,12 @@ public final class ArchivedState implements RestoreSource {
                 report.progress("Writing the data folder", 1, 2);
                 target.take(header, state::writeTo);
                 StateSummary summary = new StateSummary(
-                        header.index(), header.term(), state.revision(), state.compactRevision(), keys);
+                        header.index(),
+                        header.term(),
+                        state.revision(),
+                        state.compactRevision(),
+                        keys,
+                        replay.store().restoreState().members());
                 return new BackupInfo(header, summary, 0, 0, 0, BackupInfo.Format.JANGADA, List.of(), memory.result());
             }
         } catch (EngineException e) {

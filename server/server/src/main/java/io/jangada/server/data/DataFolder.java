@@ -35,6 +35,7 @@ final class DataFolder implements AutoCloseable {
             "version-2", "ZooKeeper");
 
     private static final String ROOT = "root";
+    /** Releases up to 0.7.0 can have left {@code RAISING} and {@code RESTORED}, which have no effect. */
     private static final String OWN_NAMES =
             "LOCK|MEMBER(\\.tmp)?|NEEDED|RAISING|RESTORED|raft|kv|backup-buffer|restoring\\.tmp";
 
@@ -149,11 +150,6 @@ final class DataFolder implements AutoCloseable {
 
     Path log() {
         return path.resolve("raft");
-    }
-
-    /** Returns the file that exists while a recovery has forced the membership, but not raised the revision. */
-    Path raisingMark() {
-        return path.resolve("RAISING");
     }
 
     Path store() {

@@ -14,7 +14,6 @@ import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,10 +38,6 @@ public final class DataOnDisk implements ServerData {
 
     @Override
     public Identity identity(@Nullable PeerTls tls) throws IOException {
-        if (Files.exists(folder.raisingMark())) {
-            throw new StartException("jangada recover was interrupted before it raised the revision in " + place()
-                    + ", so watches would miss changes. Repeat that command");
-        }
         checkVolume();
         Identity identity = FirstStart.identity(config, folder, tls);
         if (!Files.isDirectory(folder.log())) {
@@ -53,11 +48,6 @@ public final class DataOnDisk implements ServerData {
             placeSegments();
         }
         return identity;
-    }
-
-    @Override
-    public Instant restoredAt() throws IOException {
-        return new RestoreMark(folder.path()).time();
     }
 
     @Override

@@ -1,16 +1,15 @@
 package io.jangada.server.data;
 
-import io.jangada.api.internal.PrivateFiles;
+import io.jangada.core.membership.Epochs;
+import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.engine.EngineException;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.config.StartException;
 import io.jangada.storage.ForcedMembership;
-import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,45 +137,18 @@ public final class ForcedRecovery implements AutoCloseable {
         return member.name().isEmpty() ? member.id().toString() : member.name() + " (" + member.id() + ")";
     }
 
-    /** Sets whether the revision has yet to be raised. As long as it has, the server refuses to start. */
-    public void setRaising(boolean raising) throws IOException {
-        if (raising) {
-            PrivateFiles.write(folder.raisingMark(), new byte[0]);
-        } else {
-            Files.deleteIfExists(folder.raisingMark());
-        }
-        RealDisk.open(folder.path()).sync();
-    }
-
-    /** Records that the cluster may use revisions again that clients have seen. */
-    public void markRevisionsAsReused() throws IOException {
-        new RestoreMark(folder.path()).write();
-    }
-
-    /** Writes the membership to the log. Repeating this is harmless. */
+    /** Writes the membership to the log, so that the cluster starts an epoch. Repeating this is harmless. */
     public ForcedMembership.Survivor force(Membership membership) {
+        // The first election skips terms only if members are omitted. A damaged log loses writes without that too.
+        GroupRelation relation = GroupRelation.between(before().membership().identity(), membership.identity());
+        long term = survivor.nextTerm();
+        term += relation == GroupRelation.SUCCESSOR ? 0 : Epochs.skippedTerms(term);
         try {
-            return ForcedMembership.append(folder.log(), membership, survivor.nextTerm());
+            return ForcedMembership.append(folder.log(), membership, term);
         } catch (IOException e) {
             throw new StartException(
                     "cannot write the membership to " + folder.path() + ": " + e.getMessage()
                             + ". It may or may not have been written. Check the folder with --dry-run",
-                    e);
-        }
-    }
-
-    /**
-     * Raises the revision and returns it. This writes a snapshot of the whole store.
-     *
-     * @param forced the result of {@link #force}
-     */
-    public long raise(ForcedMembership.Survivor forced, RevisionBump bump) {
-        try {
-            return RaisedSnapshot.write(folder, forced, bump);
-        } catch (IOException | EngineException e) {
-            throw new StartException(
-                    "the membership was written to " + folder.path() + ", but the revision may not be raised: "
-                            + e.getMessage() + ". Fix the cause, and repeat the command before you start the server",
                     e);
         }
     }

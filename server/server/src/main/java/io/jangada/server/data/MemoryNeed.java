@@ -49,7 +49,7 @@ public record MemoryNeed(long indexBytes, long compactedBytes) {
                 + (indexBytes > here.ceilingBytes() ? "not start" : "reject writes") + ". Start each server with "
                 + IndexMemory.settingFor(indexBytes) + ", on a machine with that memory."
                 + (compactedBytes < here.limitBytes()
-                        ? " Or restore without the history: --bump-revision 1000000000 --mark-compacted."
+                        ? " Or restore without the history: omit --keep-revision."
                         : ""));
     }
 }

@@ -7,7 +7,6 @@ import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.StartException;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** The data of one server: its identity, its store and its log. Close it after the store and the node. */
@@ -23,11 +22,6 @@ public interface ServerData extends AutoCloseable {
      * @throws StartException if it cannot be determined
      */
     Identity identity(@Nullable PeerTls tls) throws IOException;
-
-    /** Returns the time of the last restore or recovery, or the epoch. */
-    default Instant restoredAt() throws IOException {
-        return Instant.EPOCH;
-    }
 
     /** Returns the entry that the store must reach before it answers without a leader: see {@link Rebuild}. */
     default long neededIndex() throws IOException {

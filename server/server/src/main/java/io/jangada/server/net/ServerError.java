@@ -136,6 +136,7 @@ public enum ServerError {
                             PERMISSION_NOT_GIVEN,
                             INVALID_AUTH_MANAGEMENT,
                             OLD_CREDENTIALS -> Status.Code.INVALID_ARGUMENT;
+                    case LEASES_WAIT -> Status.Code.UNAVAILABLE;
                     case LEASE_NOT_FOUND -> Status.Code.NOT_FOUND;
                     case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
                     case LEASE_EXISTS,

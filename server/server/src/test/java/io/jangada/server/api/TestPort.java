@@ -33,7 +33,6 @@ import io.jangada.server.config.TokenSettings;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -115,7 +114,6 @@ public final class TestPort implements AutoCloseable {
                 limits,
                 memory,
                 Timing.DEFAULT,
-                Instant.EPOCH,
                 2,
                 null);
         backend.rebuild().caughtUp(0);

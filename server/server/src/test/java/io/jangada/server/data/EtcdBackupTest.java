@@ -67,7 +67,7 @@ class EtcdBackupTest {
         BackupInfo info = new BackupFile(etcd).verify();
         assertThat(info.format()).isEqualTo(BackupInfo.Format.ETCD_BACKUP);
         assertThat(info.state()).isEqualTo(new BackupFile(own).verify().state());
-        assertThat(stateIn(etcd, RevisionBump.NONE)).isEqualTo(stateIn(own, RevisionBump.NONE));
+        assertThat(stateIn(etcd)).isEqualTo(stateIn(own));
         assertThat(folder.toFile().list()).containsExactlyInAnyOrder("own", "etcd.db");
     }
 
@@ -86,7 +86,7 @@ class EtcdBackupTest {
                 .singleElement()
                 .asString()
                 .contains("users: app. Set their");
-        try (KeyValueStore back = restored(etcd, RevisionBump.NONE)) {
+        try (KeyValueStore back = restored(etcd)) {
             assertThat(back.keysOfLease(-5)).containsExactly(Bytes.of("a"));
             assertThat(back.auth().isEnabled()).isTrue();
             assertThat(back.auth().revision()).isEqualTo(store.auth().revision());
@@ -100,12 +100,15 @@ class EtcdBackupTest {
     }
 
     @Test
-    void aBumpKeepsTheKeysAndCompactsAtTheRaisedRevision() throws IOException {
+    void aCompactedStateKeepsTheKeysWithoutTheHistory() throws IOException {
         fill(200);
         convert(Map.of());
         for (Path file : List.of(own, etcd)) {
-            try (KeyValueStore back = restored(file, new RevisionBump(1_000))) {
-                assertThat(back.revision()).isEqualTo(store.revision() + 1_000).isEqualTo(back.compactRevision());
+            ByteArrayOutputStream compacted = new ByteArrayOutputStream();
+            new CompactedState(compacted).write(stateIn(file));
+            try (KeyValueStore back = KeyValueStore.inMemory()) {
+                back.restore(index, 1, new ByteArrayInputStream(compacted.toByteArray()));
+                assertThat(back.revision()).isEqualTo(store.revision()).isEqualTo(back.compactRevision());
                 assertThat(back.range(RangeRequest.of(ALL, ALL)).kvs())
                         .isNotEmpty()
                         .isEqualTo(store.range(RangeRequest.of(ALL, ALL)).kvs());
@@ -114,15 +117,15 @@ class EtcdBackupTest {
     }
 
     @Test
-    void membersFormOneClusterOnlyWithTheSameFileAndBump() throws IOException {
+    void membersFormOneClusterOnlyWithTheSameFileAndRaise() throws IOException {
         fill(5);
         convert(Map.of());
-        Object first = clusterOf("a", RevisionBump.NONE);
-        assertThat(clusterOf("b", RevisionBump.NONE)).isEqualTo(first);
-        assertThat(clusterOf("c", new RevisionBump(1))).isNotEqualTo(first);
+        Object first = clusterOf("a", false);
+        assertThat(clusterOf("b", false)).isEqualTo(first);
+        assertThat(clusterOf("c", true)).isNotEqualTo(first);
         fill(1);
         convert(Map.of());
-        assertThat(clusterOf("d", RevisionBump.NONE)).isNotEqualTo(first);
+        assertThat(clusterOf("d", false)).isNotEqualTo(first);
     }
 
     @Test
@@ -137,7 +140,7 @@ class EtcdBackupTest {
             byte[] damaged = Arrays.copyOf(intact, round % 2 == 0 ? at : intact.length);
             damaged[Math.min(at, damaged.length - 1)] ^= (byte) (round % 2);
             Files.write(etcd, damaged);
-            assertThatThrownBy(() -> Restoration.run(new BackupFile(etcd), config("new/data"), RevisionBump.NONE))
+            assertThatThrownBy(() -> Restoration.run(new BackupFile(etcd), config("new/data")))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("the etcd file " + etcd + " is damaged at offset");
             assertThatThrownBy(() ->
@@ -217,21 +220,20 @@ class EtcdBackupTest {
         return new BackupFile(etcd).saveForEtcd(new BackupFile(own), passwords, true);
     }
 
-    private byte[] stateIn(Path file, RevisionBump bump) throws IOException {
+    private byte[] stateIn(Path file) throws IOException {
         ByteArrayOutputStream state = new ByteArrayOutputStream();
-        new BackupFile(file)
-                .restore(folder, (header, content) -> bump.applyTo(content).writeTo(state));
+        new BackupFile(file).restore(folder, (header, content) -> content.writeTo(state));
         return state.toByteArray();
     }
 
-    private KeyValueStore restored(Path file, RevisionBump bump) throws IOException {
+    private KeyValueStore restored(Path file) throws IOException {
         KeyValueStore back = KeyValueStore.inMemory();
-        back.restore(index, 1, new ByteArrayInputStream(stateIn(file, bump)));
+        back.restore(index, 1, new ByteArrayInputStream(stateIn(file)));
         return back;
     }
 
-    private Object clusterOf(String data, RevisionBump bump) {
-        return Restoration.run(new BackupFile(etcd), config(data), bump)
+    private Object clusterOf(String data, boolean keepsRevision) {
+        return Restoration.run(new BackupFile(etcd), config(data), new Restoration.Choices(keepsRevision, true))
                 .identity()
                 .cluster();
     }

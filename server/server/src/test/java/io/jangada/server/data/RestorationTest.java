@@ -9,6 +9,8 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.RestoreRequest;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
@@ -53,7 +55,7 @@ class RestorationTest {
     void aRestoredLogStartsAfterASnapshotOfTheState() throws IOException {
         Restoration.Restored restored = restore("n1", "t");
         Path data = folder.resolve("n1");
-        assertThat(names(data)).containsExactly("LOCK", "MEMBER", "RESTORED", "raft");
+        assertThat(names(data)).containsExactly("LOCK", "MEMBER", "raft");
         Identity self = new IdentityFile(data).read().orElseThrow();
         assertThat(self).isEqualTo(restored.identity());
         LogIdentity owner = new LogIdentity(self.cluster(), self.self());
@@ -63,17 +65,33 @@ class RestorationTest {
             assertThat(log.recovered().firstIndex()).isEqualTo(1_001);
             assertThat(log.recovered().lastIndex()).isEqualTo(1_000);
             assertThat(log.recovered().prevTerm()).isEqualTo(7);
-            assertThat(log.recovered().hardState()).isEqualTo(new HardState(7, NodeId.NONE));
+            assertThat(log.recovered().hardState()).isEqualTo(new HardState(1_000_000_007, NodeId.NONE));
             SnapshotMeta snapshot = snapshots.newest().orElseThrow();
             assertThat(snapshot.index()).isEqualTo(1_000);
             assertThat(snapshot.term()).isEqualTo(7);
             assertThat(snapshot.membership()).isEqualTo(new MembershipAt(0, self.initial()));
-            assertThat(snapshot.fingerprint()).isEqualTo(restored.info().fingerprint());
             try (InputStream state = snapshots.open(snapshot)) {
                 store.restore(snapshot.index(), snapshot.term(), state);
             }
-            assertThat(store.revision()).isEqualTo(101);
+            assertThat(store.revision()).isEqualTo(101).isEqualTo(store.compactRevision());
         }
+    }
+
+    @Test
+    void aStaleListOfMembersIsRejectedUnlessItWasChosen() throws IOException {
+        try (KeyValueStore store = KeyValueStore.inMemory()) {
+            store.apply(1, 1, KvCommands.encode(new RestoreRequest.Prepare(0, MEMBERS)));
+            store.batchApplied(1, 1);
+            Files.write(file, SampleBackup.of(store));
+        }
+        Path data = folder.resolve("n1");
+        ServerConfig stale = config("n1", "t", data, MEMBERS.split(",", -1)[0]);
+
+        assertThatThrownBy(() -> Restoration.run(new BackupFile(file), stale, new Restoration.Choices(false, false)))
+                .hasMessageContaining("use on each member: --initial-cluster " + MEMBERS);
+        assertThat(data).doesNotExist();
+        assertThat(Restoration.run(new BackupFile(file), stale).warnings()).anyMatch(text -> text.contains(MEMBERS));
+        assertThat(restore("n2", "t").warnings()).noneMatch(text -> text.contains(MEMBERS));
     }
 
     @Test
@@ -90,8 +108,7 @@ class RestorationTest {
         assertThat(first.token()).isEqualTo("t");
         Identity other = Restoration.run(
                         new BackupFile(file),
-                        config("n1", "another", folder.resolve("other"), MEMBERS),
-                        RevisionBump.NONE)
+                        config("n1", "another", folder.resolve("other"), MEMBERS))
                 .identity();
         assertThat(other.cluster()).isNotEqualTo(first.cluster());
     }
@@ -102,13 +119,13 @@ class RestorationTest {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
         Path data = Files.createDirectory(folder.resolve("n1"));
         Files.setAttribute(data, "unix:uid", 65_534);
-        assertThat(restore("n1", "t").ownerWarnings()).isEmpty();
+        assertThat(restore("n1", "t").warnings()).isEmpty();
         try (Stream<Path> files = Files.walk(data)) {
             for (Path made : files.toList()) {
                 assertThat(Files.getAttribute(made, "unix:uid")).as("%s", made).isEqualTo(65_534);
             }
         }
-        assertThat(restore("n2", "t").ownerWarnings())
+        assertThat(restore("n2", "t").warnings())
                 .singleElement()
                 .asString()
                 .contains("chown -R");
@@ -136,7 +153,7 @@ class RestorationTest {
         assertThat(new MemoryNeed(2 * limit, 0).warnings())
                 .singleElement()
                 .asString()
-                .contains("not start", "--mark-compacted");
+                .contains("not start", "--keep-revision");
     }
 
     @Test
@@ -186,7 +203,7 @@ class RestorationTest {
         Path left = Files.createDirectories(folder.resolve("n1/restoring.tmp/raft"));
         Files.write(left.resolve("0000000000000001.log"), new byte[100]);
         restore("n1", "t");
-        assertThat(names(folder.resolve("n1"))).containsExactly("LOCK", "MEMBER", "RESTORED", "raft");
+        assertThat(names(folder.resolve("n1"))).containsExactly("LOCK", "MEMBER", "raft");
     }
 
     @Test
@@ -203,7 +220,7 @@ class RestorationTest {
 
     private Restoration.Restored restore(String name, String token) {
         return Restoration.run(
-                new BackupFile(file), config(name, token, folder.resolve(name), MEMBERS), RevisionBump.NONE);
+                new BackupFile(file), config(name, token, folder.resolve(name), MEMBERS));
     }
 
     private static ServerConfig config(String name, String token, Path data, String members) {

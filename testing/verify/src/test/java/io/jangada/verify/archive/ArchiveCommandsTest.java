@@ -239,18 +239,15 @@ final class ArchiveCommandsTest {
             awaitArchived(old);
         }
 
-        assertThat(succeed("backup", "list", url())).contains(" to 6 ", " to 1000000003 ");
+        assertThat(succeed("backup", "list", url())).contains(" to 6 ").containsPattern(" to \\d{16} ");
         String data = "--data-dir=" + folder.resolve("third");
         assertThat(LocalCommand.run("snapshot", "restore", url(), data).output())
                 .contains("use --timeline with one of");
-        // Clients of the copy have seen revisions above a billion.
-        assertThat(succeed("snapshot", "restore", url(), "--revision=6", data))
-                .contains("starts at revision 2000000006");
+        assertThat(succeed("snapshot", "restore", url(), "--revision=6", data)).contains("Restored revision 6 ");
 
         List<String> names = timelineOptions();
         assertThat(LocalCommand.run("backup", "verify", url(), "--all").output())
-                .containsSubsequence(
-                        "Timeline ", "restored is revision 6 ", "Timeline ", "restored is revision 1000000003 ");
+                .containsPattern("(?s)Timeline .*restored is revision 6 .*Timeline .*restored is revision \\d{16} ");
         assertThat(LocalCommand.run("backup", "prune", url(), names.get(0), "--yes")
                         .output())
                 .contains("it has the newest moment");

@@ -108,7 +108,7 @@ final class MovingFromEtcdTest {
     }
 
     private void restore(List<String> flags) {
-        List<String> words = new ArrayList<>(List.of("snapshot", "restore", file("etcd.db")));
+        List<String> words = new ArrayList<>(List.of("snapshot", "restore", "--keep-revision", file("etcd.db")));
         words.addAll(flags);
         assertThat(jangada(words.toArray(String[]::new))).contains("Converting the values: 100%");
     }

@@ -6,12 +6,10 @@ import com.google.protobuf.ByteString;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
-import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.LocalCommand;
 import io.jangada.verify.process.MemberChannels;
 import io.jangada.verify.process.RealCluster;
 import io.jangada.verify.process.ServerNode;
-import io.jangada.verify.process.TreeRemoval;
 import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,23 +38,19 @@ final class WatchAcrossRecoveryTest {
             awaitLeader(first, cluster);
             first.call("put", "k", "kept");
             nodes.subList(0, 2).forEach(ServerNode::kill9);
-            // The recovery must apply the log itself.
-            TreeRemoval.remove(cluster.storeOf(0));
             String data = "--data-dir=" + cluster.dataOf(0);
-            ChildProcess.Finished half = LocalCommand.run("recover", data, "--member=n1,n2", "--bump-revision=1000");
-            assertThat(half.output()).contains("need each other");
-            assertThat(half.exitCode()).isEqualTo(2);
-            ChildProcess.Finished done = LocalCommand.run(
-                    "recover", data, "--member=n1,n2", "--bump-revision=1000", "--mark-compacted", "--yes");
-            assertThat(done.output()).contains("continues at revision 1002.", "Done");
+            assertThat(LocalCommand.run("recover", data, "--member=n1,n2", "--yes")
+                            .output())
+                    .contains("raises its revision", "Done");
 
-            // This client has seen revisions up to 9. It reaches the second member before that has the snapshot.
+            // This client has seen revisions up to 9. It reaches the second member before the raise.
             nodes.get(1).start();
             Waiting.until(
                     "the second member answers",
                     LIMIT,
                     () -> second.run("", LIMIT, "get", "k", "--consistency=s").exitCode() == 0,
                     cluster::logs);
+            long raised;
             try (MemberChannels channels = new MemberChannels(cluster.endpoints())) {
                 var watch = WatchGrpc.newBlockingV2Stub(channels.channel(1))
                         .withDeadlineAfter(LIMIT)
@@ -68,13 +62,15 @@ final class WatchAcrossRecoveryTest {
                         .build());
                 assertThat(watch.read().getCreated()).isTrue();
                 nodes.get(0).start();
-                assertThat(watch.read().getCompactRevision()).isEqualTo(1002);
+                raised = watch.read().getCompactRevision();
+                assertThat(raised).isGreaterThan(1_000_000_000);
             }
             for (Etcdctl member : List.of(first, second)) {
                 awaitLeader(member, cluster);
-                assertThat(member.call("get", "k", "-w", "json")).contains("\"revision\":1002", "\"mod_revision\":2");
+                assertThat(member.call("get", "k", "-w", "json"))
+                        .contains("\"revision\":" + raised, "\"mod_revision\":2");
             }
-            assertThat(second.call("put", "k", "new", "-w", "json")).contains("\"revision\":1003");
+            assertThat(second.call("put", "k", "new", "-w", "json")).contains("\"revision\":" + (raised + 1));
         }
     }
 

@@ -152,21 +152,21 @@ final class BackupTest {
         Path fresh = Files.createDirectory(folder.resolve("new"));
         try (RealCluster cluster = RealCluster.startPrepared(3, fresh, flags -> restore(file, flags));
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
+            long raised = readAll(channels, 0, 0).getHeader().getRevision();
+            assertThat(raised).isGreaterThan(revision + 1_000_000_000);
             for (int member = 0; member < 3; member++) {
                 RangeResponse found = readAll(channels, member, 0);
-                assertThat(found.getHeader().getRevision()).isEqualTo(revision);
+                assertThat(found.getHeader().getRevision()).isEqualTo(raised);
                 assertThat(found.getHeader().getClusterId()).isNotEqualTo(oldCluster);
                 judge(found.getKvsList(), before, all, revision);
             }
-            RangeResponse past = readAll(channels, 0, revision / 2);
-            assertThat(past.getKvsList()).allMatch(kv -> kv.getModRevision() <= revision / 2);
             long next = channels.kv(2, LIMIT)
                     .put(PutRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("after"))
                             .build())
                     .getHeader()
                     .getRevision();
-            assertThat(next).isEqualTo(revision + 1);
+            assertThat(next).isEqualTo(raised + 1);
         }
     }
 

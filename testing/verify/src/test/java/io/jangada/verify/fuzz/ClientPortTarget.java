@@ -47,7 +47,6 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -138,7 +137,6 @@ abstract class ClientPortTarget implements FuzzTarget {
                 config.limits(),
                 budget,
                 config.timing(),
-                Instant.EPOCH,
                 2,
                 null);
         backend.rebuild().caughtUp(0);

@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.jangada.api.ClusterId;
 import io.jangada.api.RaftNode;
+import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
@@ -44,7 +45,6 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 
@@ -66,7 +66,7 @@ final class KvMember implements SimProcess {
     private long leaderlessNanos = Long.MAX_VALUE;
 
     /** The type of the node that the services use. */
-    private interface StoreNode extends RaftNode<KvResponse> {}
+    private interface StoreNode extends RaftNode<KvResponse>, ReleaseGate {}
 
     /** Starts a member on this machine. */
     KvMember(Machine machine, KvCluster cluster) {
@@ -105,6 +105,7 @@ final class KvMember implements SimProcess {
                     case "propose" ->
                         node().propose(KvStateMachine.mark(withSeededKey((byte[]) arguments[0])))
                                 .thenApply(stateMachine::response);
+                    case "allMembersUpgraded" -> process.allMembersUpgraded();
                     case "status" -> bug().change(node().status());
                     default -> method.invoke(node(), arguments);
                 });
@@ -151,7 +152,6 @@ final class KvMember implements SimProcess {
                 config.limits(),
                 budget,
                 timing,
-                Instant.EPOCH,
                 1,
                 null);
     }

@@ -108,6 +108,7 @@ final class KvSimulation implements SimLoad {
                 history,
                 new LeaseRules.Clocks(plan.clockDriftPpm() / 1e6, cluster.elections(), 3 * cluster.timeoutNanos())));
         violations.addAll(load().differences());
+        RestoreDraw.addTo(cluster, seed);
         return new Outcome(seed, violations, history, report, cluster.checks());
     }
 

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,19 @@ class KvSimulationTest {
                 .containsAnyOf("after a progress notification", "never received");
         assertThat(firstViolation(PlantedBug.FINAL_STREAM_ERRORS, "NoFinalError: watcher"))
                 .contains("has ended after UNAVAILABLE 'etcdserver: no leader'");
+    }
+
+    @Test
+    @Tag("slow")
+    void restoresThatKeepTheRevisionBreakEachPromise() {
+        List<String> checkers = List.of("NoRevisionReturns", "NoSkippedChange", "NoStaleComparison", "NoSecondHolder");
+        Set<String> missing = new TreeSet<>(checkers);
+        for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
+            for (String violation : RestoreDraw.run(seed, PlantedBug.KEPT_REVISION).violations()) {
+                missing.removeIf(violation::startsWith);
+            }
+        }
+        assertThat(missing).isEmpty();
     }
 
     private static String firstViolation(PlantedBug bug) {
@@ -107,6 +122,9 @@ class KvSimulationTest {
         for (String checker :
                 List.of("OneHolder", "NoAccessWithoutPermission", "NoStaleRefusal", "WholeState", "KeptHistory")) {
             assertThat(checks.get(checker)).as(checker).isGreaterThan(10 * count);
+        }
+        for (String checker : List.of("NoRevisionReturns", "NoSkippedChange", "NoStaleComparison", "NoSecondHolder")) {
+            assertThat(checks.get(checker)).as(checker).isGreaterThan(count);
         }
     }
 

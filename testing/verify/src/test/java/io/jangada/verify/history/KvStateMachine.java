@@ -63,6 +63,11 @@ final class KvStateMachine implements StateMachine<Long> {
     }
 
     @Override
+    public void epochStarted(long index, long term, long start) {
+        store.epochStarted(index, term, start);
+    }
+
+    @Override
     public void batchApplied(long index, long term) {
         simulated.batchApplied(index, term);
         store.batchApplied(index, term);

@@ -13,6 +13,8 @@ enum PlantedBug {
     FAST_LEASES,
     /** Progress notifications do not wait for the next change. */
     HASTY_PROGRESS,
+    /** A restored cluster starts no epoch, as with {@code --keep-revision}. */
+    KEPT_REVISION,
     /** The jobs see no change of the term, so only the first election of a process gives leases their grace. */
     ONE_GRACE,
     /** A stream gets the error of its service unchanged, so also "no leader" although it requires none. */

@@ -193,7 +193,9 @@ final class KubernetesTest {
         String backup = folder.resolve("etcd.db").toString();
         etcd.etcdctl("snapshot", "save", backup);
         for (KubeadmMember member : cluster) {
-            jangada(Stream.concat(Stream.of("snapshot", "restore", backup), member.identityFlags(cluster).stream())
+            jangada(Stream.concat(
+                            Stream.of("snapshot", "restore", "--keep-revision", backup),
+                            member.identityFlags(cluster).stream())
                     .toArray(String[]::new));
             member.startJangada(cluster);
         }

@@ -67,7 +67,11 @@ final class ServerProgram implements Program {
         List<String> flags =
                 new ArrayList<>(List.of("--name=" + name, "--data-dir=" + folder, "--initial-cluster=" + cluster));
         if (!Files.exists(folder) && Files.exists(fixture.backup())) {
-            jangada(flags, "snapshot", "restore", fixture.backup().toString());
+            List<String> restore = new ArrayList<>(flags);
+            if (fixture.release().isEmpty()) {
+                restore.add("--keep-revision");
+            }
+            jangada(restore, "snapshot", "restore", fixture.backup().toString());
         } else if (!Files.exists(folder) && Files.exists(archive())) {
             jangada(withKey(flags), "snapshot", "restore", "file:" + archive(), "--keep-revision");
         } else if (!Files.exists(folder) && !fixture.has("log")) {

@@ -15,13 +15,11 @@ import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ClientBudget;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that the services use to access the node and its store.
  *
- * @param restoredAt the time of the last restore or recovery, or the epoch
  * @param archive null without continuous backups
  */
 public record Backend(
@@ -37,7 +35,6 @@ public record Backend(
         ServerLimits limits,
         ClientBudget budget,
         Timing timing,
-        Instant restoredAt,
         int keptSnapshots,
         @Nullable ArchiveThreads archive)
         implements LocalMember {

@@ -1,0 +1,16 @@
+package io.jangada.kv.model;
+
+/** A change of the {@link RestoreState}. Only servers create these requests. */
+public sealed interface RestoreRequest extends KvRequest {
+    /** Raises {@link RestoreState#leaseSeconds} to at least this value, and replaces the members. */
+    record Prepare(long leaseSeconds, String members) implements RestoreRequest {}
+
+    /**
+     * Raises the revision, compacts all history, and starts the wait for the holders of lost leases. It is never
+     * proposed: the node reports the epoch, and an archive records it as this command.
+     */
+    record StartEpoch(long start) implements RestoreRequest {}
+
+    /** Ends the wait of the epoch with this {@link RestoreState#epochIndex}. It has no effect on a later one. */
+    record EndWait(long epochIndex) implements RestoreRequest {}
+}

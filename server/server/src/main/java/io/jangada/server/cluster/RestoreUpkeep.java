@@ -1,0 +1,74 @@
+package io.jangada.server.cluster;
+
+import io.jangada.api.internal.ReleaseGate;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RestoreState;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Collectors;
+
+/**
+ * The job of the leader for the {@link RestoreState}: records the voters and the longest lease for a later restore,
+ * and ends the wait for the holders of lost leases.
+ */
+public final class RestoreUpkeep {
+    private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    private final LocalMember member;
+    private final ScheduledExecutorService timer;
+    private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
+
+    private RestoreUpkeep(LocalMember member, ScheduledExecutorService timer) {
+        this.member = member;
+        this.timer = timer;
+    }
+
+    /** Starts the checks on the timer's thread. */
+    public static void begin(LocalMember member, ScheduledExecutorService timer) {
+        RestoreUpkeep upkeep = new RestoreUpkeep(member, timer);
+        RegularCheck.begin(timer, LeaseTimekeeper.PAUSE, "prepare for restores", upkeep::check);
+    }
+
+    private void check() {
+        if (!pending.isDone() || !member.node().status().raft().leads()) {
+            return;
+        }
+        RestoreState state = member.store().restoreState();
+        long leaseSeconds = member.store().leases().longestHeldSeconds();
+        String members = voters(state);
+        if (member.store().leases().remainingWaitSeconds() == 0) {
+            pending = propose(new RestoreRequest.EndWait(state.epochIndex()));
+        } else if (leaseSeconds > state.leaseSeconds() || !members.equals(state.members())) {
+            RestoreRequest facts = new RestoreRequest.Prepare(leaseSeconds, members);
+            if (state.isStored()) {
+                pending = propose(facts);
+            } else if (member.node() instanceof ReleaseGate gate) {
+                pending = gate.allMembersUpgraded()
+                        .thenCompose(upgraded -> upgraded ? propose(facts) : CompletableFuture.completedFuture(null));
+            }
+        }
+    }
+
+    /** Returns the voters that have started. A cluster that has always had one member needs no list. */
+    private String voters(RestoreState state) {
+        List<Member> voters = member.clusterView().members().stream()
+                .filter(each -> !each.learner() && !each.name().isEmpty())
+                .sorted(Comparator.comparing(Member::name))
+                .toList();
+        return voters.size() < 2 && state.members().isEmpty()
+                ? ""
+                : voters.stream()
+                        .flatMap(each -> each.peerUrls().stream().map(url -> each.name() + "=" + url))
+                        .collect(Collectors.joining(","));
+    }
+
+    private CompletableFuture<KvResponse> propose(RestoreRequest request) {
+        ClusterRequests<KvResponse> requests = member.requests();
+        return requests.proposeUrgently(KvCommands.encode(request), requests.deadlineAfter(LIMIT), timer);
+    }
+}
