@@ -35,7 +35,7 @@ final class BackupMembers {
         if (!chosen && entries.contains(config.name() + "=" + config.advertisePeerUrl())) {
             String own = config.members().stream().flatMap(BackupMembers::entries).collect(Collectors.joining(","));
             throw new ConfigException("Cannot restore with the configured members: " + difference
-                    + System.lineSeparator() + "To keep the configured members, use: --initial-cluster " + own);
+                    + " (or, to keep the configured members, --initial-cluster " + own + ")");
         }
         return List.of(difference);
     }

@@ -136,10 +136,10 @@ public enum ServerError {
                             PERMISSION_NOT_GIVEN,
                             INVALID_AUTH_MANAGEMENT,
                             OLD_CREDENTIALS -> Status.Code.INVALID_ARGUMENT;
-                    case LEASES_WAIT -> Status.Code.UNAVAILABLE;
                     case LEASE_NOT_FOUND -> Status.Code.NOT_FOUND;
                     case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
                     case LEASE_EXISTS,
+                            LEASES_WAIT,
                             USER_EXISTS,
                             USER_NOT_FOUND,
                             ROLE_EXISTS,

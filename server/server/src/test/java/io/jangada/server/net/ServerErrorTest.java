@@ -26,7 +26,7 @@ class ServerErrorTest {
         table.put(KvError.LEASE_NOT_FOUND, "NOT_FOUND etcdserver: requested lease not found");
         table.put(KvError.LEASE_EXISTS, "FAILED_PRECONDITION etcdserver: lease already exists");
         table.put(KvError.LEASE_TTL_TOO_LARGE, "OUT_OF_RANGE etcdserver: too large lease TTL");
-        table.put(KvError.LEASES_WAIT, "UNAVAILABLE " + KvError.LEASES_WAIT.text());
+        table.put(KvError.LEASES_WAIT, "FAILED_PRECONDITION " + KvError.LEASES_WAIT.text());
         table.put(KvError.COMPACTED, "OUT_OF_RANGE etcdserver: mvcc: required revision has been compacted");
         table.put(KvError.FUTURE_REVISION, "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision");
         table.put(KvError.USER_EMPTY, "INVALID_ARGUMENT etcdserver: user name is empty");

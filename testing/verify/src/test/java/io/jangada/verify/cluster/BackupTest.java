@@ -152,10 +152,10 @@ final class BackupTest {
         Path fresh = Files.createDirectory(folder.resolve("new"));
         try (RealCluster cluster = RealCluster.startPrepared(3, fresh, flags -> restore(file, flags));
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
-            long raised = readAll(channels, 0, 0).getHeader().getRevision();
+            long raised = readAll(channels, 0).getHeader().getRevision();
             assertThat(raised).isGreaterThan(revision + 1_000_000_000);
             for (int member = 0; member < 3; member++) {
-                RangeResponse found = readAll(channels, member, 0);
+                RangeResponse found = readAll(channels, member);
                 assertThat(found.getHeader().getRevision()).isEqualTo(raised);
                 assertThat(found.getHeader().getClusterId()).isNotEqualTo(oldCluster);
                 judge(found.getKvsList(), before, all, revision);
@@ -275,12 +275,11 @@ final class BackupTest {
                 .isGreaterThanOrEqualTo(WRITERS * WRITES_BEFORE);
     }
 
-    private static RangeResponse readAll(MemberChannels channels, int member, long revision) {
+    private static RangeResponse readAll(MemberChannels channels, int member) {
         return channels.kv(member, LIMIT)
                 .range(RangeRequest.newBuilder()
                         .setKey(ByteString.copyFrom(new byte[1]))
                         .setRangeEnd(ByteString.copyFrom(new byte[1]))
-                        .setRevision(revision)
                         .build());
     }
 

@@ -156,8 +156,8 @@ final class RestoreDraw {
         while (!clients.haveProgressSince(since) && !hasAlarm() && time.now() - since < 60 * SECOND) {
             network.runFor(SECOND / 2);
         }
-        cluster.require(
-                clients.haveProgressSince(since) || hasAlarm(), "ServiceAfterRestore", () -> "clients make no progress");
+        boolean serves = clients.haveProgressSince(since) || hasAlarm();
+        cluster.require(serves, "ServiceAfterRestore", () -> "the clients make no progress");
     }
 
     private boolean hasAlarm() {

@@ -90,8 +90,9 @@ public final class Release {
     }
 
     private static List<String> checksums(List<Path> folders) {
-        // A node writes its process id to LOCK before it reads anything else.
-        String script = "find \"$1\" -type f ! -name LOCK -exec sha256sum {} + -o -print";
+        // A node writes its process id to LOCK before it reads anything else. RocksDB rewrites its files at each open,
+        // before the server can read the format of the store.
+        String script = "find \"$1\" -name kv -prune -o -type f ! -name LOCK -exec sha256sum {} + -o -print";
         return folders.stream()
                 .flatMap(data -> shell(data, script, data.toString()).output().lines())
                 .toList();
