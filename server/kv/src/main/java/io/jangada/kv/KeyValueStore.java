@@ -21,7 +21,7 @@ import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeScan;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.RestoreState;
 import io.jangada.kv.model.TxnRequest;
 import io.jangada.kv.mvcc.DeletionSize;
@@ -175,10 +175,10 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         return writer.apply(index, term, command);
     }
 
-    /** Applies {@link RestoreRequest.StartEpoch}. */
+    /** Applies {@link RecoveryRequest.StartEpoch}. */
     @Override
     public void epochStarted(long index, long term, long start) {
-        writer.apply(index, term, KvCommands.encode(new RestoreRequest.StartEpoch(start)));
+        writer.apply(index, term, KvCommands.encode(new RecoveryRequest.StartEpoch(start)));
     }
 
     @Override

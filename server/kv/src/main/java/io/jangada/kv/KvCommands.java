@@ -20,7 +20,7 @@ import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeRequest.SortOrder;
 import io.jangada.kv.model.RangeRequest.SortTarget;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
 import io.jangada.kv.model.TxnRequest;
@@ -112,7 +112,7 @@ public final class KvCommands {
 
     /** Returns whether a command starts an epoch. Only such a command raises the revision by more than one. */
     public static boolean startsEpoch(byte[] command) {
-        return command.length > 1 && command[1] == RESTORE && decode(command) instanceof RestoreRequest.StartEpoch;
+        return command.length > 1 && command[1] == RESTORE && decode(command) instanceof RecoveryRequest.StartEpoch;
     }
 
     /** Decodes a committed command. A failure means a bug or a newer program version. */
@@ -200,7 +200,7 @@ public final class KvCommands {
         } else if (request instanceof AuthRequest change) {
             out.octet(AUTH_CHANGE);
             AuthCommands.write(out, change);
-        } else if (request instanceof RestoreRequest change) {
+        } else if (request instanceof RecoveryRequest change) {
             out.octet(RESTORE);
             RestoreCommands.write(out, change);
         } else {

@@ -11,7 +11,7 @@ import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.LeaseRenewRequest;
 import io.jangada.kv.model.PutRequest;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.watch.Watch;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -74,9 +74,9 @@ class EpochTest {
         assertThat(store.leases().remainingWaitSeconds()).isOne();
 
         long epoch = store.restoreState().epochIndex();
-        apply(new RestoreRequest.EndWait(epoch - 1));
+        apply(new RecoveryRequest.EndWait(epoch - 1));
         assertThat(apply(new LeaseGrantRequest(8, 2))).isEqualTo(new KvResponse.Refused(START, KvError.LEASES_WAIT));
-        apply(new RestoreRequest.EndWait(epoch));
+        apply(new RecoveryRequest.EndWait(epoch));
         assertThat(apply(new LeaseGrantRequest(8, 2))).isInstanceOf(KvResponse.LeaseGrant.class);
     }
 
@@ -88,7 +88,7 @@ class EpochTest {
         apply(new AuthRequest.AddUser("root", ""));
         apply(new AuthRequest.GrantRole("root", "root"));
         apply(new AuthRequest.Enable(Bytes.of("secret")));
-        apply(new RestoreRequest.Prepare(store.leases().longestHeldSeconds(), "n1=http://a:1"));
+        apply(new RecoveryRequest.Prepare(store.leases().longestHeldSeconds(), "n1=http://a:1"));
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         try (BackupState state = store.backup()) {
             state.writeTo(backup);

@@ -11,7 +11,7 @@ import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.RangeRequest;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
@@ -82,7 +82,7 @@ public final class KeyHistory implements ArchiveReplay.Observer {
             boolean endsLease = request.content() instanceof LeaseRevokeRequest;
             causes.put(revision, new Cause(Instant.ofEpochMilli(change.timeMillis()), user, endsLease));
         }
-        return request.content() instanceof CompactRequest || request instanceof RestoreRequest.StartEpoch;
+        return request.content() instanceof CompactRequest || request instanceof RecoveryRequest.StartEpoch;
     }
 
     @Override

@@ -12,7 +12,7 @@ import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.storage.device.RealDisk;
 import io.jangada.storage.disk.Disk;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public final class RecordingStore extends ForwardingStateMachine<KvResponse> imp
     /** Records the epoch as a command, so that a replay raises the revision too. */
     @Override
     public void epochStarted(long index, long term, long start) {
-        apply(index, term, KvCommands.encode(new RestoreRequest.StartEpoch(start)));
+        apply(index, term, KvCommands.encode(new RecoveryRequest.StartEpoch(start)));
     }
 
     /** With this key, a reader of the archive could identify as any user. A restored cluster creates another one. */

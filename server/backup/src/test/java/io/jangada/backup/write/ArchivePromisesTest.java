@@ -12,7 +12,7 @@ import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.write.ArchiveRig.RigMember;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.Bytes;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.StateMarkRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -141,7 +141,7 @@ final class ArchivePromisesTest extends WithRigs {
         ArchiveRig rig = rig();
         RigMember leader = rig.leader();
         rig.put("key", "before");
-        rig.commit(new RestoreRequest.StartEpoch(5_000));
+        rig.commit(new RecoveryRequest.StartEpoch(5_000));
         rig.put("key", "after");
         leader.awaitArchived();
 

@@ -14,7 +14,7 @@ import io.jangada.kv.model.LeaseRenewRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
 import io.jangada.kv.model.TxnRequest;
@@ -62,7 +62,7 @@ public final class RequestAccess {
                 || request instanceof AlarmChangeRequest
                 || request instanceof StateMarkRequest
                 || request instanceof StateReportRequest
-                || request instanceof RestoreRequest
+                || request instanceof RecoveryRequest
                 || request instanceof AuthRequest.SetTokenKey
                 || request instanceof AuthRequest.ExtendTokens;
     }
@@ -113,7 +113,7 @@ public final class RequestAccess {
     private static boolean isForRoot(KvRequest request) {
         return request instanceof CompactRequest
                 || request instanceof AlarmChangeRequest
-                || request instanceof RestoreRequest
+                || request instanceof RecoveryRequest
                 || request instanceof AuthRequest;
     }
 }

@@ -17,7 +17,7 @@ public sealed interface KvRequest
                 StateMarkRequest,
                 StateReportRequest,
                 AuthRequest,
-                RestoreRequest,
+                RecoveryRequest,
                 AuthorizedRequest {
 
     /** Returns the request to execute, without the user on whose behalf that happens. */

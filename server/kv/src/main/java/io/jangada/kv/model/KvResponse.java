@@ -38,7 +38,7 @@ public sealed interface KvResponse {
     /** The response to a change of users, roles or permissions. */
     record AuthChange(long revision) implements KvResponse {}
 
-    /** The response to a {@link RestoreRequest}. */
+    /** The response to a {@link RecoveryRequest}. */
     record RestoreChange(long revision) implements KvResponse {}
 
     /** The store rejected the request because it breaks a rule. Nothing has changed. */

@@ -17,12 +17,12 @@ public record RestoreState(long leaseSeconds, String members, long epochIndex, l
         return leaseSeconds > 0 || epochIndex > 0 || !members.isEmpty();
     }
 
-    public RestoreState after(RestoreRequest.Prepare facts) {
+    public RestoreState after(RecoveryRequest.Prepare facts) {
         return new RestoreState(
                 Math.max(leaseSeconds, facts.leaseSeconds()), facts.members(), epochIndex, epochRevision, waitSeconds);
     }
 
-    public RestoreState after(RestoreRequest.EndWait end) {
+    public RestoreState after(RecoveryRequest.EndWait end) {
         return end.epochIndex() == epochIndex
                 ? new RestoreState(leaseSeconds, members, epochIndex, epochRevision, 0)
                 : this;

@@ -22,7 +22,7 @@ import io.jangada.kv.model.LeaseRenewRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.RestoreState;
 import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
@@ -180,7 +180,7 @@ public final class ApplyBatch implements AutoCloseable {
             AuthTable.write(overlay, before, auth);
             return new KvResponse.AuthChange(meta.revision());
         }
-        if (request instanceof RestoreRequest change) {
+        if (request instanceof RecoveryRequest change) {
             restore = restoreAfter(change, index);
             RestoreTable.write(overlay, restore);
             return new KvResponse.RestoreChange(meta.revision());
@@ -223,16 +223,16 @@ public final class ApplyBatch implements AutoCloseable {
         return lease != null && lease.renewedAt() > restore.epochIndex() ? lease : null;
     }
 
-    private RestoreState restoreAfter(RestoreRequest request, long index) {
-        if (request instanceof RestoreRequest.StartEpoch epoch) {
+    private RestoreState restoreAfter(RecoveryRequest request, long index) {
+        if (request instanceof RecoveryRequest.StartEpoch epoch) {
             long revision = epoch.start() >= meta.revision() ? epoch.start() : meta.revision() + BLIND_STEP;
             meta = meta.revised(revision, revision);
             long seconds = Math.max(restore.leaseSeconds(), longestShortLease());
             return new RestoreState(seconds, restore.members(), index, revision, seconds);
         }
-        return request instanceof RestoreRequest.Prepare facts
+        return request instanceof RecoveryRequest.Prepare facts
                 ? restore.after(facts)
-                : restore.after((RestoreRequest.EndWait) request);
+                : restore.after((RecoveryRequest.EndWait) request);
     }
 
     /** A file of etcd or of release 0.7.0 has no {@link RestoreState}, so only its leases show how long locks last. */

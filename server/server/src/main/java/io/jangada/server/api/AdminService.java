@@ -36,7 +36,7 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.UsageQuery;
 import io.jangada.kv.model.KvResponse;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.RestoreState;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.RootCalls;
@@ -158,7 +158,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 call.reply(EndLeaseWaitResponse::getDefaultInstance);
                 return;
             }
-            byte[] command = KvCommands.encode(new RestoreRequest.EndWait(state.epochIndex()));
+            byte[] command = KvCommands.encode(new RecoveryRequest.EndWait(state.epochIndex()));
             call.replyAfter(
                     requests.propose(command, call.deadlineNanos(), call.eventLoop()),
                     done -> EndLeaseWaitResponse.newBuilder().setEnded(true).build());

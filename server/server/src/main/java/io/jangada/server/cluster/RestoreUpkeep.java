@@ -3,7 +3,7 @@ package io.jangada.server.cluster;
 import io.jangada.api.internal.ReleaseGate;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.RestoreState;
 import java.time.Duration;
 import java.util.Comparator;
@@ -42,9 +42,9 @@ public final class RestoreUpkeep {
         long leaseSeconds = member.store().leases().longestHeldSeconds();
         String members = voters(state);
         if (member.store().leases().remainingWaitSeconds() == 0) {
-            pending = propose(new RestoreRequest.EndWait(state.epochIndex()));
+            pending = propose(new RecoveryRequest.EndWait(state.epochIndex()));
         } else if (leaseSeconds > state.leaseSeconds() || !members.equals(state.members())) {
-            RestoreRequest facts = new RestoreRequest.Prepare(leaseSeconds, members);
+            RecoveryRequest facts = new RecoveryRequest.Prepare(leaseSeconds, members);
             if (state.isStored()) {
                 pending = propose(facts);
             } else if (member.node() instanceof ReleaseGate gate) {
@@ -67,7 +67,7 @@ public final class RestoreUpkeep {
                         .collect(Collectors.joining(","));
     }
 
-    private CompletableFuture<KvResponse> propose(RestoreRequest request) {
+    private CompletableFuture<KvResponse> propose(RecoveryRequest request) {
         ClusterRequests<KvResponse> requests = member.requests();
         return requests.proposeUrgently(KvCommands.encode(request), requests.deadlineAfter(LIMIT), timer);
     }

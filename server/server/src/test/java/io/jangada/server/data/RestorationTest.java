@@ -10,7 +10,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
-import io.jangada.kv.model.RestoreRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
@@ -80,7 +80,7 @@ class RestorationTest {
     @Test
     void aStaleListOfMembersIsRejectedUnlessItWasChosen() throws IOException {
         try (KeyValueStore store = KeyValueStore.inMemory()) {
-            store.apply(1, 1, KvCommands.encode(new RestoreRequest.Prepare(0, MEMBERS)));
+            store.apply(1, 1, KvCommands.encode(new RecoveryRequest.Prepare(0, MEMBERS)));
             store.batchApplied(1, 1);
             Files.write(file, SampleBackup.of(store));
         }
