@@ -5,6 +5,7 @@ import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.write.ArchiveSettings;
 import io.jangada.backup.write.ArchivingMember;
 import io.jangada.backup.write.FirstUse;
+import io.jangada.core.membership.Epochs;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Alarm;
 import io.jangada.server.cluster.Identity;
@@ -39,7 +40,12 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, Identity identity) imp
         boolean corrupt = store.alarms().stream()
                 .anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT
                         && alarm.member() == identity.self().value());
-        return Facts.of(identity.cluster().value(), node.status().raft(), !corrupt);
+        return Facts.of(identity.cluster().value(), node.status().raft(), !corrupt && !awaitsEpoch());
+    }
+
+    /** A timeline that began before the raise would span the revisions of the lost cluster. */
+    private boolean awaitsEpoch() {
+        return Epochs.WAIT.equals(node.status().waitingFor());
     }
 
     @Override
@@ -56,6 +62,9 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, Identity identity) imp
             throw new ArchiveException("the server stops", e);
         } catch (ExecutionException | TimeoutException e) {
             throw new ArchiveException("a full backup needs a leader with a majority. See 'jangada status'", e);
+        }
+        if (awaitsEpoch()) {
+            throw new ArchiveException("a full backup waits for " + Epochs.WAIT);
         }
     }
 }
