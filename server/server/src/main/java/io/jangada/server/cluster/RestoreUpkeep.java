@@ -21,7 +21,7 @@ public final class RestoreUpkeep {
 
     private final LocalMember member;
     private final ScheduledExecutorService timer;
-    private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Boolean> pending = CompletableFuture.completedFuture(false);
 
     private RestoreUpkeep(LocalMember member, ScheduledExecutorService timer) {
         this.member = member;
@@ -49,7 +49,7 @@ public final class RestoreUpkeep {
                 pending = propose(facts);
             } else if (member.node() instanceof ReleaseGate gate) {
                 pending = gate.allMembersUpgraded()
-                        .thenCompose(upgraded -> upgraded ? propose(facts) : CompletableFuture.completedFuture(null));
+                        .thenCompose(upgraded -> upgraded ? propose(facts) : CompletableFuture.completedFuture(false));
             }
         }
     }
@@ -67,8 +67,9 @@ public final class RestoreUpkeep {
                         .collect(Collectors.joining(","));
     }
 
-    private CompletableFuture<KvResponse> propose(RecoveryRequest request) {
+    private CompletableFuture<Boolean> propose(RecoveryRequest request) {
         ClusterRequests<KvResponse> requests = member.requests();
-        return requests.proposeUrgently(KvCommands.encode(request), requests.deadlineAfter(LIMIT), timer);
+        return requests.proposeUrgently(KvCommands.encode(request), requests.deadlineAfter(LIMIT), timer)
+                .thenApply(response -> true);
     }
 }

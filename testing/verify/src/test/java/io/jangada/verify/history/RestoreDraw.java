@@ -14,6 +14,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.BackupState;
+import io.jangada.kv.model.Bytes;
 import io.jangada.node.Worker;
 import io.jangada.server.data.BackupWriter;
 import io.jangada.server.data.Restoration;
@@ -73,7 +74,7 @@ final class RestoreDraw {
 
     private final List<Backup> backups = new ArrayList<>();
 
-    private record Backup(LogBase base, byte[] state) {}
+    private record Backup(LogBase base, Bytes state) {}
 
     private RestoreDraw(long seed, PlantedBug bug) {
         chance = new SimRandom(seed).fork("restores");
@@ -175,14 +176,15 @@ final class RestoreDraw {
         bytes.write(new byte[Integer.BYTES]);
         try (BackupState state = newest.store().backup()) {
             state.writeTo(bytes);
-            backups.add(new Backup(new LogBase(state.appliedIndex(), state.appliedTerm(), true), bytes.toByteArray()));
+            LogBase base = new LogBase(state.appliedIndex(), state.appliedTerm(), true);
+            backups.add(new Backup(base, Bytes.wrap(bytes.toByteArray())));
         }
     }
 
     private void restore(Backup backup) throws IOException {
         servers.forEach(Server::kill);
         servers.clear();
-        BackupWriter.Content state = out -> out.write(backup.state());
+        BackupWriter.Content state = out -> out.write(backup.state().array());
         for (NodeId id : IDS) {
             boolean wrongClock = id.equals(IDS.get(0)) && chance.chance(0.3);
             Server server = new Server(id, wrongClock ? chance.pick(List.of(-DAY_MILLIS, DAY_MILLIS)) : 0);
