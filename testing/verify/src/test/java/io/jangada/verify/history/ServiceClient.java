@@ -6,6 +6,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.jangada.etcd.rpc.LeaseGrpc;
 import io.jangada.testkit.sim.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,8 @@ abstract class ServiceClient {
             Q request,
             Consumer<Reply<A>> then) {
         long sentNanos = cluster.now();
-        boolean hasDeadline = chance.chance(0.5);
+        // etcd's clients give their streams of renewals no deadline.
+        boolean hasDeadline = chance.chance(0.5) && !method.equals(LeaseGrpc.getLeaseKeepAliveMethod());
         ClientCall<Q, A> call = new SimConnection(member, cluster, credentials, hasDeadline ? timeoutNanos : 0)
                 .newCall(method, CallOptions.DEFAULT);
         ClientCall.Listener<A> listener = new ClientCall.Listener<>() {
