@@ -4,6 +4,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.write.ArchivingMember;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.membership.Epochs;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Alarm;
 import io.jangada.server.cluster.ClusterView;
@@ -28,10 +29,15 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, ClusterView view, long
                 .anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT
                         && alarm.member() == view.self().value());
         RaftStatus raft = node.status().raft();
-        boolean keeps = !corrupt && view.settings().archiveKeeper(raft.leader()).equals(view.self());
+        boolean keeps = !corrupt && !awaitsEpoch() && view.settings().archiveKeeper(raft.leader()).equals(view.self());
         Facts facts = Facts.of(view.cluster().value(), raft, keeps);
         boolean follows = !raft.leader().equals(view.self());
         return keeps && follows && System.nanoTime() - startNanos > DEPUTY_DELAY_NANOS ? facts.asDeputy() : facts;
+    }
+
+    /** A timeline that began before the raise would span the revisions of the lost cluster. */
+    private boolean awaitsEpoch() {
+        return Epochs.WAIT.equals(node.status().waitingFor());
     }
 
     @Override
@@ -48,6 +54,9 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, ClusterView view, long
             throw new ArchiveException("the server stops", e);
         } catch (ExecutionException | TimeoutException e) {
             throw new ArchiveException("a full backup needs a leader with a majority. See 'jangada status'", e);
+        }
+        if (awaitsEpoch()) {
+            throw new ArchiveException("a full backup waits for " + Epochs.WAIT);
         }
     }
 }

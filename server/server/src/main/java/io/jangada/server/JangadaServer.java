@@ -324,7 +324,6 @@ public final class JangadaServer implements AutoCloseable {
                 config.limits(),
                 budget,
                 config.timing(),
-                data.restoredAt(),
                 config.storage().retained(),
                 startArchive(started, clusterView),
                 config.given());

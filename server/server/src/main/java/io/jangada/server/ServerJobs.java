@@ -14,6 +14,7 @@ import io.jangada.server.cluster.LeaseExpiry;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberAnnouncement;
 import io.jangada.server.cluster.MovedMembers;
+import io.jangada.server.cluster.RestoreUpkeep;
 import io.jangada.server.config.HistoryLimit;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
@@ -48,6 +49,7 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
         Supplier<HistoryLimit> history = () -> view.settings().history(view.self(), config.history());
         DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(backend.node(), backend.store());
         LeaseExpiry.begin(backend, timers.get());
+        RestoreUpkeep.begin(backend, timers.get());
         new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), history).begin();
         new TokenUpkeep(backend.access(), requests, timers.get()).begin();
         backend.rebuild().begin(timers.get()).thenRun(() -> {

@@ -28,7 +28,6 @@ import io.jangada.server.config.TokenSettings;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -78,7 +77,6 @@ public final class TestMember implements AutoCloseable {
                         ApiVersion.DEFAULT),
                 budget,
                 Timing.DEFAULT,
-                Instant.EPOCH,
                 2,
                 null,
                 Map.of());

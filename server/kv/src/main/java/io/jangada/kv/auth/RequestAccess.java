@@ -14,6 +14,7 @@ import io.jangada.kv.model.LeaseRenewRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
 import io.jangada.kv.model.TxnRequest;
@@ -72,6 +73,7 @@ public final class RequestAccess {
                 || request instanceof AlarmChangeRequest
                 || request instanceof StateMarkRequest
                 || request instanceof StateReportRequest
+                || request instanceof RecoveryRequest
                 || request instanceof AuthRequest.SetTokenKey
                 || request instanceof AuthRequest.ExtendTokens;
     }
@@ -122,6 +124,7 @@ public final class RequestAccess {
     private static boolean isForRoot(KvRequest request) {
         return request instanceof CompactRequest
                 || request instanceof AlarmChangeRequest
+                || request instanceof RecoveryRequest
                 || request instanceof AuthRequest;
     }
 }

@@ -10,8 +10,16 @@ package io.jangada.kv.model;
 public record Lease(long id, long ttlSeconds, long renewedAt, long owner) {
     public static final long NO_OWNER = 0;
 
+    /** Locks have short or renewed leases. A longer lease that is never renewed only limits the life of its keys. */
+    private static final long SHORT_SECONDS = 300;
+
     /** Creates a lease without an owner. */
     public Lease(long id, long ttlSeconds, long renewedAt) {
         this(id, ttlSeconds, renewedAt, NO_OWNER);
+    }
+
+    /** Returns whether this lease can hold a lock even if it is never renewed. */
+    public boolean isShort() {
+        return ttlSeconds <= SHORT_SECONDS;
     }
 }

@@ -25,6 +25,7 @@ final class RecordCheck {
             case RecordKeys.ROLE -> AuthRecords.role("", value);
             case RecordKeys.TOKEN -> AuthRecords.expiry(value);
             case RecordKeys.ENDED_TOKEN -> AuthRecords.endedToken(value);
+            case RecordKeys.RESTORE -> RestoreTable.decode(value);
             default -> {} // the other types allow any value
         }
     }

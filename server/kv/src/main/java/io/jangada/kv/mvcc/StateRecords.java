@@ -42,7 +42,7 @@ public final class StateRecords {
         sendStored(new byte[] {RecordKeys.ENDED_TOKEN}, RecordKeys.storeEnd());
     }
 
-    /** Passes on all records before this key. Keeps one value in memory. */
+    /** Passes on all records, except for those of tokens from this key on. Keeps one value in memory. */
     void sendUpTo(byte[] end) throws IOException {
         Index index = view.index();
         RowCursor current = index.versions(KeyRange.ALL, Moment.NOW);
@@ -66,6 +66,9 @@ public final class StateRecords {
             receiver.accept(RecordKeys.leasedKey(row.lease(), row.key()), NOTHING);
         }
         sendStored(RecordKeys.alarmBegin(), end);
+        if (end[0] <= RecordKeys.TOKEN) {
+            sendStored(new byte[] {RecordKeys.TOKEN + 1}, RecordKeys.storeEnd());
+        }
     }
 
     /** Returns whether a read or a watch can need a version after a compaction. */

@@ -25,6 +25,8 @@ import io.jangada.etcd.admin.Archive;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.admin.ChangeResponse;
 import io.jangada.etcd.admin.Disk;
+import io.jangada.etcd.admin.EndLeaseWaitRequest;
+import io.jangada.etcd.admin.EndLeaseWaitResponse;
 import io.jangada.etcd.admin.FullBackupRequest;
 import io.jangada.etcd.admin.FullBackupResponse;
 import io.jangada.etcd.admin.MemberState;
@@ -37,12 +39,17 @@ import io.jangada.etcd.admin.TransferResponse;
 import io.jangada.etcd.admin.UsageRequest;
 import io.jangada.etcd.admin.UsageResponse;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
 import io.jangada.kv.UsageQuery;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.RecoveryRequest;
+import io.jangada.kv.model.RestoreState;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.StoreReads;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.auth.AccessControl;
+import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.Member;
@@ -84,6 +91,7 @@ final class AdminService {
     private final KeyUsage usage;
     private final KeyValueStore store;
     private final IndexQuota quota;
+    private final ClusterRequests<KvResponse> requests;
     private final @Nullable ArchiveThreads archive;
     private final Map<Setting, Settings.Given> settings;
 
@@ -99,6 +107,7 @@ final class AdminService {
         this.store = backend.store();
         this.archive = backend.archive();
         this.settings = backend.settings();
+        this.requests = backend.requests();
         this.quota = new IndexQuota(backend);
         this.reads = new StoreReads(backend.readPool());
     }
@@ -185,6 +194,20 @@ final class AdminService {
                     .setDone(archive.hasFullBackup(ticket))
                     .setArchive(describe(archive.status()))
                     .build());
+        });
+    }
+
+    void endLeaseWait(EndLeaseWaitRequest request, UnaryCall<EndLeaseWaitResponse> call) {
+        call.asRoot(() -> {
+            RestoreState state = store.restoreState();
+            if (state.waitSeconds() == 0) {
+                call.reply(EndLeaseWaitResponse::getDefaultInstance);
+                return;
+            }
+            byte[] command = KvCommands.encode(new RecoveryRequest.EndWait(state.epochIndex()));
+            call.replyAfter(
+                    requests.propose(command, call.deadlineNanos(), call.eventLoop()),
+                    done -> EndLeaseWaitResponse.newBuilder().setEnded(true).build());
         });
     }
 

@@ -226,7 +226,7 @@ final class MaintenanceService {
                 .setIsLearner(clusterView.isLearner())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setDbSizeQuota(backend.quotaBytes())
-                .addAllErrors(MemberProblems.of(status, alarms.all(), damage, backend.rebuild()))
+                .addAllErrors(MemberProblems.of(status, alarms.all(), damage, backend.rebuild(), store.leases()))
                 .build();
     }
 }

@@ -207,7 +207,7 @@ public final class ConfigReader {
 
     private TokenSettings tokens() {
         if (given(Setting.STRICT_AUTH) && !isTrue(Setting.STRICT_AUTH)) {
-            throw invalid(Setting.STRICT_AUTH, "authentication is always strict. Remove this setting");
+            LOG.warn("strict-auth: false has no effect, because authentication is always strict. Remove this setting");
         }
         Duration simpleTtl = Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL));
         return parse(Setting.AUTH_TOKEN, text(Setting.AUTH_TOKEN), text -> TokenSettings.parse(text, simpleTtl));

@@ -127,8 +127,7 @@ public enum Setting {
             "simple",
             "Tokens of users: simple, or jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m."),
     AUTH_TOKEN_TTL("auth-token-ttl", "SECONDS", "300", "Seconds without a request after which simple tokens expire."),
-    STRICT_AUTH(
-            "strict-auth", "true|false", "true", "Has no effect: authentication is always strict. false is an error."),
+    STRICT_AUTH("strict-auth", "true|false", "true", "Has no effect: authentication is always strict."),
     PEER_CERT_FILE(
             "peer-cert-file",
             "FILE",

@@ -139,6 +139,7 @@ public enum ServerError {
                     case LEASE_NOT_FOUND -> Status.Code.NOT_FOUND;
                     case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
                     case LEASE_EXISTS,
+                            LEASES_WAIT,
                             USER_EXISTS,
                             USER_NOT_FOUND,
                             ROLE_EXISTS,

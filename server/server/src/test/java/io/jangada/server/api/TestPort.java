@@ -34,7 +34,6 @@ import io.jangada.server.config.TokenSettings;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -122,7 +121,6 @@ public final class TestPort implements AutoCloseable {
                 limits,
                 memory,
                 Timing.DEFAULT,
-                Instant.EPOCH,
                 2,
                 null,
                 Map.of());

@@ -8,11 +8,9 @@ import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.server.client.EndpointConnection;
 import io.jangada.server.client.ServerEndpoint;
-import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.LocalCommand;
 import io.jangada.verify.process.RealCluster;
 import io.jangada.verify.process.ServerNode;
-import io.jangada.verify.process.TreeRemoval;
 import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,18 +39,13 @@ final class WatchAcrossRecoveryTest {
             awaitLeader(first, cluster);
             first.call("put", "k", "kept");
             nodes.subList(0, 2).forEach(ServerNode::kill9);
-            // The recovery must apply the log itself.
-            TreeRemoval.remove(cluster.storeOf(0));
             String data = "--data-dir=" + cluster.dataOf(0);
-            ChildProcess.Finished half = LocalCommand.run("recover", data, "--member=n1,n2", "--bump-revision=1000");
-            assertThat(half.output()).contains("need each other");
-            assertThat(half.exitCode()).isEqualTo(2);
-            ChildProcess.Finished done = LocalCommand.run(
-                    "recover", data, "--member=n1,n2", "--bump-revision=1000", "--mark-compacted", "--yes");
-            assertThat(done.output()).contains("continues at revision 1002.", "Done");
+            assertThat(LocalCommand.run("recover", data, "--member=n1,n2", "--yes")
+                            .output())
+                    .contains("raises its revision", "Done");
 
-            // This client has seen revisions up to 9. It passes the gate of the second member before that has the
-            // snapshot, as a proxy can.
+            // This client has seen revisions up to 9. It passes the gate of the second member before that raises
+            // its revision, as a proxy can.
             ServerEndpoint direct = ServerEndpoint.parse(cluster.endpoints().get(1), LIMIT);
             nodes.get(1).start();
             Waiting.until(
@@ -60,6 +53,7 @@ final class WatchAcrossRecoveryTest {
                     LIMIT,
                     () -> LocalCommand.run("get", "k", "--serializable", "--endpoints=" + direct).exitCode() == 0,
                     cluster::logs);
+            long raised;
             try (EndpointConnection connection = direct.connect()) {
                 var watch = WatchGrpc.newBlockingV2Stub(connection.channel())
                         .withDeadlineAfter(LIMIT)
@@ -71,13 +65,15 @@ final class WatchAcrossRecoveryTest {
                         .build());
                 assertThat(watch.read().getCreated()).isTrue();
                 nodes.get(0).start();
-                assertThat(watch.read().getCompactRevision()).isEqualTo(1002);
+                raised = watch.read().getCompactRevision();
+                assertThat(raised).isGreaterThan(1_000_000_000);
             }
             for (Etcdctl member : List.of(first, second)) {
                 awaitLeader(member, cluster);
-                assertThat(member.call("get", "k", "-w", "json")).contains("\"revision\":1002", "\"mod_revision\":2");
+                assertThat(member.call("get", "k", "-w", "json"))
+                        .contains("\"revision\":" + raised, "\"mod_revision\":2");
             }
-            assertThat(second.call("put", "k", "new", "-w", "json")).contains("\"revision\":1003");
+            assertThat(second.call("put", "k", "new", "-w", "json")).contains("\"revision\":" + (raised + 1));
         }
     }
 

@@ -17,14 +17,12 @@ import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import io.jangada.server.net.ClientBudget;
-import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that the services use to access the node and its store.
  *
- * @param restoredAt the time of the last restore or recovery, or the epoch
  * @param archive null without continuous backups
  * @param settings the given settings of this member, which a new member copies
  */
@@ -41,7 +39,6 @@ public record Backend(
         ServerLimits limits,
         ClientBudget budget,
         Timing timing,
-        Instant restoredAt,
         int keptSnapshots,
         @Nullable ArchiveThreads archive,
         Map<Setting, Settings.Given> settings)
