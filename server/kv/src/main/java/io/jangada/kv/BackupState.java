@@ -10,15 +10,20 @@ import java.util.function.BiConsumer;
 
 /** The state of a store at one moment, for a backup. The disk keeps this state until the object is closed. */
 public final class BackupState implements StateSnapshot {
-    private final View view;
+    private final StateRecords records;
 
     BackupState(View view) {
-        this.view = view;
+        this.records = new StateRecords(view);
+    }
+
+    /** Returns the memory that this object keeps: a few bytes for each version. */
+    public long heapBytes() {
+        return records.heapBytes();
     }
 
     /** Returns the index of the last log entry that changed the state; 0 if the store has never been written to. */
     public long appliedIndex() {
-        return view.meta().appliedIndex();
+        return records.meta().appliedIndex();
     }
 
     /**
@@ -26,21 +31,21 @@ public final class BackupState implements StateSnapshot {
      * version wrote, this is a lower bound until the next command is applied.
      */
     public long appliedTerm() {
-        return view.meta().appliedTerm();
+        return records.meta().appliedTerm();
     }
 
     public long revision() {
-        return view.meta().revision();
+        return records.meta().revision();
     }
 
     /** Returns the oldest revision that can be read; −1 before the first compaction. */
     public long compactRevision() {
-        return view.meta().compactRevision();
+        return records.meta().compactRevision();
     }
 
     /** Passes key and value of each record that {@link #writeTo} writes to the receiver. */
     public void forEachRecord(BiConsumer<byte[], byte[]> receiver) throws IOException {
-        new StateRecords(view, receiver::accept).sendBackup();
+        records.sendBackup(receiver::accept);
     }
 
     @Override
@@ -50,11 +55,11 @@ public final class BackupState implements StateSnapshot {
 
     @Override
     public void writeTo(OutputStream out) throws IOException {
-        StateWriter.writeBackup(view, out);
+        StateWriter.writeBackup(records, out);
     }
 
     @Override
     public void close() {
-        view.close();
+        records.close();
     }
 }

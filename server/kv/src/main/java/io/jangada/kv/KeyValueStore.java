@@ -194,10 +194,12 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
     /**
      * Returns the state that readers see now, for a backup. It contains every command whose result has been returned to
      * a caller. Its stream has the same format as that of {@link #snapshot}. Thread-safe. Until the backup is closed,
-     * the disk keeps versions that are replaced meanwhile, and {@link #close} waits.
+     * the disk keeps versions that are replaced meanwhile, and {@link #close} waits. Compactions continue.
      */
     public BackupState backup() {
-        return new BackupState(generations.acquire());
+        try (View view = generations.acquire()) {
+            return new BackupState(view);
+        }
     }
 
     /**

@@ -97,6 +97,34 @@ class SmallHeapTest {
         }
     }
 
+    @Test
+    void aBackupKeepsItsStateButNoMemoryOfTheIndex() throws IOException {
+        try (KeyValueStore store = KeyValueStore.inMemory();
+                KeyValueStore restored = KeyValueStore.inMemory()) {
+            fill(store, 3);
+            WeakReference<byte[]> key = new WeakReference<>(
+                    store.range(Requests.range("k", "l")).kvs().get(0).key().array());
+            for (int version = 0; version < 1_000; version++) {
+                apply(store, Requests.put("a", "value " + version));
+            }
+            long hash = store.stateHash();
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            try (BackupState backup = store.backup()) {
+                apply(store, Requests.delete("k", "l"));
+                apply(store, Requests.put("a", ""));
+                apply(store, new CompactRequest(store.revision(), false));
+                apply(store, Requests.put("a", ""));
+                assertThat(store.indexBytes()).isLessThan(2 * IndexMemory.ofKey(1));
+                assertThat(backup.heapBytes()).isLessThan(5_000);
+                System.gc();
+                assertThat(key.get() == null).isTrue();
+                backup.writeTo(out);
+            }
+            restored.restore(1, 1, new ByteArrayInputStream(out.toByteArray()));
+            assertThat(restored.stateHash()).isEqualTo(hash);
+        }
+    }
+
     private static void compact(KeyValueStore store) {
         apply(store, new CompactRequest(store.revision(), false));
         store.physicalCompaction(store.revision()).join();

@@ -7,6 +7,7 @@ import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.PutRequest;
+import io.jangada.kv.model.RangeScan;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ class SpaceReclaimTest {
             store.flush();
             apply(store, Requests.put("key", "small"));
             CompletableFuture<Long> freed = new CompletableFuture<>();
-            try (BackupState reader = store.backup()) {
+            try (RangeScan reader = store.scan(Requests.get("key"))) {
                 apply(store, new CompactRequest(reader.revision(), true));
                 assertThat(store.reclaimSpace().join()).isTrue();
                 assertThat(store.sizeBytes()).isGreaterThan((long) VALUES * VALUE_BYTES / 2);

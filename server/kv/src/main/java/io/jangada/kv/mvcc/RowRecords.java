@@ -54,10 +54,10 @@ final class RowRecords {
         }
     }
 
-    private static Row decode(Cursor record) {
-        long revision = RecordKeys.revisionOf(record.key());
-        int sub = RecordKeys.subOf(record.key());
-        CommandReader in = new CommandReader(record.value());
+    static Row decode(byte[] key, byte[] record) {
+        long revision = RecordKeys.revisionOf(key);
+        int sub = RecordKeys.subOf(key);
+        CommandReader in = new CommandReader(record);
         if (in.flags(DELETION) != 0) {
             return Row.deletion(in.bytes().array(), revision, sub);
         }
@@ -80,7 +80,7 @@ final class RowRecords {
                 LeaseTable.count(records) + AlarmTable.all(records).size(), AuthTable.load(records));
         try (Cursor rows = records.scan(RecordKeys.row(0, 0), RecordKeys.row(meta.revision() + 1, 0))) {
             while (rows.next()) {
-                Row row = decode(rows);
+                Row row = decode(rows.key(), rows.value());
                 if (room.make(index.addedBytes() + otherBytes)) {
                     index.add(row);
                 } else {
@@ -98,7 +98,7 @@ final class RowRecords {
                 Cursor rows = state.scan(RecordKeys.row(revision + 1, 0), RecordKeys.rowEnd())) {
             BatchParts parts = new BatchParts(engine);
             while (rows.next()) {
-                delete(parts.batch(), decode(rows));
+                delete(parts.batch(), decode(rows.key(), rows.value()));
                 parts.added(2L * rows.key().length);
             }
             parts.write();

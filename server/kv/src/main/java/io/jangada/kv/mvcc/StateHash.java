@@ -21,13 +21,13 @@ public final class StateHash {
         Hasher hasher = new Hasher();
         hasher.add(view.meta().revision());
         hasher.add(view.meta().compactRevision());
-        StateRecords records = new StateRecords(view, (key, value) -> {
+        StateRecords.Receiver receiver = (key, value) -> {
             hasher.add(key);
             hasher.add(value);
             progress.accept((long) key.length + value.length);
-        });
-        try {
-            records.sendUpTo(RecordKeys.storeEnd());
+        };
+        try (StateRecords records = new StateRecords(view)) {
+            records.sendUpTo(RecordKeys.storeEnd(), receiver);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

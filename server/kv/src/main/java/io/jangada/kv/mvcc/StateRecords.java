@@ -6,7 +6,6 @@ import io.jangada.kv.index.KeyRange;
 import io.jangada.kv.index.Moment;
 import io.jangada.kv.index.Row;
 import io.jangada.kv.index.RowCursor;
-import io.jangada.kv.index.RowLog;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,65 +13,48 @@ import java.util.Deque;
 /**
  * Presents a state as the records of a stream, in their order. They are the same on every node, whatever it has already
  * removed of the compacted versions.
+ *
+ * <p>The index provides only the order of the rows, when this object is created. Rows and values are then read from the
+ * engine's snapshot. So a slow receiver keeps no index in memory, and delays no compaction.
  */
-public final class StateRecords {
+public final class StateRecords implements AutoCloseable {
     /** The flags of an event. */
     public static final int DELETION = 1;
 
     private static final int REPLACED = 2;
     private static final byte[] NOTHING = {};
 
+    private final RowAddresses current = new RowAddresses();
+    /** Two rows for each record: a version, and the event that has replaced it. */
+    private final RowAddresses history = new RowAddresses();
+
+    private final RowAddresses leased = new RowAddresses();
     private final View view;
-    private final Receiver receiver;
-    private final long compactRevision;
 
     public interface Receiver {
         void accept(byte[] key, byte[] value) throws IOException;
     }
 
-    public StateRecords(View view, Receiver receiver) {
-        this.view = view;
-        this.receiver = receiver;
-        this.compactRevision = view.meta().compactRevision();
-    }
-
-    /** Passes on the records of a backup. */
-    public void sendBackup() throws IOException {
-        sendUpTo(RecordKeys.TOKEN_KEY);
-    }
-
-    /** Passes on all records before this key. Keeps one value in memory. */
-    void sendUpTo(byte[] end) throws IOException {
-        Index index = view.index();
-        RowCursor current = index.versions(KeyRange.ALL, Moment.NOW);
-        for (Row row = current.next(); row != null; row = current.next()) {
-            receiver.accept(RecordKeys.current(row.key()), Version.encode(view.keyValue(row)));
-        }
-        Moment oldest = new Moment(compactRevision, 0);
-        RowCursor changed = index.changedSince(KeyRange.ALL, oldest);
+    /** Visits all rows of the index. The caller may close its view afterwards. */
+    public StateRecords(View source) {
+        Index index = source.index();
+        long compactRevision = source.meta().compactRevision();
+        addAll(index.versions(KeyRange.ALL, Moment.NOW), current);
+        RowCursor changed = index.changedSince(KeyRange.ALL, new Moment(compactRevision, 0));
         for (Row newest = changed.next(); newest != null; newest = changed.next()) {
-            sendHistory(newest);
+            addHistory(newest, compactRevision);
         }
-        RowLog log = index.log();
-        for (long position = log.find(oldest); position < log.end(); position++) {
-            Row row = log.get(position);
-            byte[] event = event(row.key().array(), row.isDeletion(), row.replaces());
-            receiver.accept(RecordKeys.event(row.mod(), row.sub()), event);
-        }
-        sendStored(RecordKeys.leaseBegin(), RecordKeys.leaseEnd());
-        RowCursor leased = index.ofAllLeases();
-        for (Row row = leased.next(); row != null; row = leased.next()) {
-            receiver.accept(RecordKeys.leasedKey(row.lease(), row.key()), NOTHING);
-        }
-        sendStored(RecordKeys.alarmBegin(), end);
+        addAll(index.ofAllLeases(), leased);
+        this.view = source.withoutIndex();
     }
 
-    /** Returns whether a read or a watch can need a version after a compaction. */
-    public static boolean isNeeded(long mod, long replacedAt, long compactRevision) {
-        return replacedAt > compactRevision || mod >= compactRevision;
+    private static void addAll(RowCursor rows, RowAddresses target) {
+        for (Row row = rows.next(); row != null; row = rows.next()) {
+            target.add(row);
+        }
     }
 
-    private void sendHistory(Row newest) throws IOException {
+    private void addHistory(Row newest, long compactRevision) {
         Deque<Row> events = new ArrayDeque<>();
         for (Row row = newest; row != null && row.mod() >= compactRevision; row = row.previous()) {
             events.push(row);
@@ -80,11 +62,66 @@ public final class StateRecords {
         for (Row event : events) {
             Row replaced = event.replaced();
             if (replaced != null && isNeeded(replaced.mod(), event.mod(), compactRevision)) {
-                receiver.accept(
-                        RecordKeys.history(event.key(), event.mod(), event.sub()),
-                        Version.encode(view.keyValue(replaced)));
+                history.add(replaced);
+                history.add(event);
             }
         }
+    }
+
+    public Meta meta() {
+        return view.meta();
+    }
+
+    int streamVersion() {
+        return Meta.streamVersionOf(view.records().get(RecordKeys.STREAM_VERSION));
+    }
+
+    /** Returns the memory of the order of the rows. */
+    public long heapBytes() {
+        return current.heapBytes() + history.heapBytes() + leased.heapBytes();
+    }
+
+    /** Passes on the records of a backup. */
+    public void sendBackup(Receiver receiver) throws IOException {
+        sendUpTo(RecordKeys.TOKEN_KEY, receiver);
+    }
+
+    /** Passes on all records before this key. Keeps one value in memory. */
+    void sendUpTo(byte[] end, Receiver receiver) throws IOException {
+        for (RowAddresses.Reader rows = current.reader(); rows.hasNext(); ) {
+            Row row = view.storedRow(rows.next());
+            receiver.accept(RecordKeys.current(row.key()), Version.encode(view.keyValue(row)));
+        }
+        for (RowAddresses.Reader rows = history.reader(); rows.hasNext(); ) {
+            Row replaced = view.storedRow(rows.next());
+            Moment event = rows.next();
+            receiver.accept(
+                    RecordKeys.history(replaced.key(), event.revision(), event.sub()),
+                    Version.encode(view.keyValue(replaced)));
+        }
+        sendEvents(receiver);
+        sendStored(RecordKeys.leaseBegin(), RecordKeys.leaseEnd(), receiver);
+        for (RowAddresses.Reader rows = leased.reader(); rows.hasNext(); ) {
+            Row row = view.storedRow(rows.next());
+            receiver.accept(RecordKeys.leasedKey(row.lease(), row.key()), NOTHING);
+        }
+        sendStored(RecordKeys.alarmBegin(), end, receiver);
+    }
+
+    private void sendEvents(Receiver receiver) throws IOException {
+        byte[] first = RecordKeys.row(Math.max(0, meta().compactRevision()), 0);
+        try (Cursor rows = view.records().scan(first, RecordKeys.row(meta().revision() + 1, 0))) {
+            while (rows.next()) {
+                Row row = RowRecords.decode(rows.key(), rows.value());
+                byte[] event = event(row.key().array(), row.isDeletion(), row.replaces());
+                receiver.accept(RecordKeys.event(row.mod(), row.sub()), event);
+            }
+        }
+    }
+
+    /** Returns whether a read or a watch can need a version after a compaction. */
+    public static boolean isNeeded(long mod, long replacedAt, long compactRevision) {
+        return replacedAt > compactRevision || mod >= compactRevision;
     }
 
     /** Returns the value of the record for an event. */
@@ -95,11 +132,16 @@ public final class StateRecords {
         return record;
     }
 
-    private void sendStored(byte[] from, byte[] to) throws IOException {
+    private void sendStored(byte[] from, byte[] to, Receiver receiver) throws IOException {
         try (Cursor records = view.records().scan(from, to)) {
             while (records.next()) {
                 receiver.accept(records.key(), records.value());
             }
         }
+    }
+
+    @Override
+    public void close() {
+        view.close();
     }
 }

@@ -26,21 +26,22 @@ public final class StateWriter {
 
     /** Writes everything in this view. Flushes the stream but does not close it. */
     public static void write(View view, OutputStream target) throws IOException {
-        write(view, target, RecordKeys.storeEnd());
+        try (StateRecords records = new StateRecords(view)) {
+            write(records, target, RecordKeys.storeEnd());
+        }
     }
 
     /**
-     * Writes a view as {@link #write(View, OutputStream)} does, for a backup: without the key for tokens, with which
+     * Writes a state as {@link #write(View, OutputStream)} does, for a backup: without the key for tokens, with which
      * everyone who can read the backup could identify as any user.
      */
-    public static void writeBackup(View view, OutputStream target) throws IOException {
-        write(view, target, RecordKeys.TOKEN_KEY);
+    public static void writeBackup(StateRecords records, OutputStream target) throws IOException {
+        write(records, target, RecordKeys.TOKEN_KEY);
     }
 
-    private static void write(View view, OutputStream target, byte[] end) throws IOException {
-        int version = Meta.streamVersionOf(view.records().get(RecordKeys.STREAM_VERSION));
-        StateWriter writer = begin(target, version, view.meta());
-        new StateRecords(view, writer::record).sendUpTo(end);
+    private static void write(StateRecords records, OutputStream target, byte[] end) throws IOException {
+        StateWriter writer = begin(target, records.streamVersion(), records.meta());
+        records.sendUpTo(end, writer::record);
         writer.end();
     }
 

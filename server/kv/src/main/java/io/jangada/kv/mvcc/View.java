@@ -4,6 +4,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Keyspace;
 import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.index.Index;
+import io.jangada.kv.index.Moment;
 import io.jangada.kv.index.Row;
 import io.jangada.kv.index.ValueCache;
 import io.jangada.kv.model.Bytes;
@@ -17,11 +18,17 @@ import org.jspecify.annotations.Nullable;
  * it exactly once for each time it was acquired.
  */
 public final class View implements State, AutoCloseable {
+    private static final int ANY_LENGTH = -1;
+
     private final Snapshot records;
     private final Meta meta;
     private final @Nullable Index index;
     private final Owner owner;
     private final AtomicInteger holders = new AtomicInteger(1);
+    /** The number of open views that share the records. */
+    private final AtomicInteger sharers;
+
+    private final boolean holdsHistory;
 
     /**
      * The parts that all views of one engine share.
@@ -58,9 +65,26 @@ public final class View implements State, AutoCloseable {
         this.meta = meta;
         this.index = index;
         this.owner = owner;
+        this.sharers = new AtomicInteger(1);
+        this.holdsHistory = true;
         if (!owner.holds().tryHold(meta.compactRevision())) {
             throw new IllegalStateException("the history of revision " + meta.compactRevision() + " is removed");
         }
+    }
+
+    private View(View other) {
+        this.records = other.records;
+        this.meta = other.meta;
+        this.index = null;
+        this.owner = other.owner;
+        this.sharers = other.sharers;
+        this.holdsHistory = false;
+        sharers.incrementAndGet();
+    }
+
+    /** Returns a view of the same records that delays no compaction. Close both views. */
+    View withoutIndex() {
+        return new View(this);
     }
 
     public Meta meta() {
@@ -94,16 +118,27 @@ public final class View implements State, AutoCloseable {
         if (row.valueBytes() == 0) {
             return Bytes.EMPTY;
         }
+        byte[] key = RecordKeys.value(row.mod(), row.slot());
+        return Bytes.wrap(read(key, row.mod(), row.valueBytes()));
+    }
+
+    /** Reads the row of an event from the engine. It has no link to the previous event. */
+    Row storedRow(Moment event) {
+        byte[] key = RecordKeys.row(event.revision(), event.sub());
+        return RowRecords.decode(key, read(key, event.revision(), ANY_LENGTH));
+    }
+
+    private byte[] read(byte[] key, long revision, int length) {
         try {
-            byte[] value = records.get(RecordKeys.value(row.mod(), row.slot()));
-            if (value == null || value.length != row.valueBytes()) {
+            byte[] value = records.get(key);
+            if (value == null || (length != ANY_LENGTH && value.length != length)) {
                 throw EngineException.ofDamage(
                         "the key-value store in " + owner.place() + " is damaged: it lacks a value of revision "
-                                + row.mod(),
+                                + revision,
                         "",
                         null);
             }
-            return Bytes.wrap(value);
+            return value;
         } catch (EngineException e) {
             owner.report(e);
             throw e;
@@ -133,9 +168,16 @@ public final class View implements State, AutoCloseable {
             throw new IllegalStateException("a view of the key-value store was closed twice");
         }
         if (left == 0) {
-            records.close();
-            owner.holds().release(meta.compactRevision());
-            owner.whenFree().run();
+            boolean last = sharers.decrementAndGet() == 0;
+            if (last) {
+                records.close();
+            }
+            if (holdsHistory) {
+                owner.holds().release(meta.compactRevision());
+            }
+            if (last) {
+                owner.whenFree().run();
+            }
         }
     }
 }

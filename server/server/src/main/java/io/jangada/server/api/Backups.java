@@ -99,6 +99,7 @@ final class Backups {
 
     private void run(Caller caller, BlobStream blobs) {
         try (BackupState state = hold()) {
+            blobs.stateBytes = state.heapBytes();
             blobs.charge(0);
             // A snapshot with users may have replaced an empty store since the call was checked.
             access.requireRoot(caller);
@@ -177,6 +178,7 @@ final class Backups {
         private final EventLoop eventLoop;
         private final Charge work;
         private long charged;
+        private long stateBytes;
         private byte[] blob = new byte[BLOB_BYTES];
         private int filled;
         private long sent;
@@ -190,9 +192,9 @@ final class Backups {
             this.work = work;
         }
 
-        /** Charges the next message and these further bytes. Small changes wait, because the budget has one lock. */
+        /** Charges the next message, the state and these bytes. Small changes wait: the budget has one lock. */
         void charge(long bytes) {
-            long change = BLOB_BYTES + bytes - charged;
+            long change = BLOB_BYTES + stateBytes + bytes - charged;
             if (Math.abs(change) >= BLOB_BYTES) {
                 work.add(Use.WORK, change);
                 charged += change;
