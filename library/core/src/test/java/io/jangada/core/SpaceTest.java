@@ -120,6 +120,21 @@ class SpaceTest {
         expectPromise(again, AppendResponse.matched(ME, A, 4, 4), 1);
     }
 
+    /** The command would block all deletions after it. */
+    @Test
+    void anExhaustedFollowerAcceptsOnlyCommandsThatCannotBeCommittedWithoutIt() {
+        Core core = with(Core.following(), SpaceLevel.EXHAUSTED);
+        expectNothing(core.receive(append(4, 3, 4, 0, command(4, 4))));
+        core.now += 500 * Core.MS;
+        expectNothing(core.receive(append(4, 3, 4, 4, command(4, 4))));
+        expectNothing(core.step(new Event.Space(SpaceLevel.EXHAUSTED, true)));
+        expectNothing(core.receive(append(4, 3, 4, 0, command(4, 4))));
+        with(core, SpaceLevel.EXHAUSTED);
+        expectPromise(core.receive(append(4, 3, 4, 0, command(4, 4))), AppendResponse.matched(ME, A, 4, 4), 1);
+        core.sync();
+        expectNothing(core.receive(append(4, 4, 4, 4, command(5, 4))));
+    }
+
     @Test
     void anExhaustedFollowerDoesNotTruncateEntriesThatItCannotReplace() {
         Core core = with(Core.following(), SpaceLevel.EXHAUSTED);
@@ -149,7 +164,7 @@ class SpaceTest {
         expectNothing(core.receive(append(4, 3, 4, 0)));
         core.now += 2_000 * Core.MS;
         expectPromise(core.receive(append(4, 3, 4, 0)), AppendResponse.matched(ME, A, 4, 3), 0);
-        core.receive(append(4, 3, 4, 0, command(4, 4)));
+        core.receive(append(4, 3, 4, 4, command(4, 4)));
         with(core, SpaceLevel.SCARCE);
         expectPromise(core.receive(append(4, 3, 4, 0)), AppendResponse.matched(ME, A, 4, 3), 0);
     }

@@ -16,6 +16,8 @@ import java.util.function.Predicate;
  *       snapshot always fit.
  *   <li>A follower accepts entries for longer. Then it ignores appends with commands, as if they were lost, and the
  *       leader repeats them until there is space.
+ *   <li>If the leader cannot commit such a command without this follower, the follower accepts it after all. The
+ *       command would block all later ones. The leader appends no more of them, because no quorum has space.
  *   <li>A follower treats the pieces of a backup like commands, but accepts the append that ends a restore. Only after
  *       that append can it remove the pieces from its log.
  *   <li>Both accept commands that free space until the disk is full. Otherwise no client could free any.
@@ -28,6 +30,10 @@ final class DiskSpace {
     private boolean full;
     private boolean ignoredCommands;
     private long ignoredAtNanos;
+    /** The command at which the log has stopped, and the time since when; 0 if there is none. */
+    private long blockedIndex;
+
+    private long blockedAtNanos;
 
     DiskSpace(Predicate<byte[]> freesSpace, long pauseNanos) {
         this.freesSpace = freesSpace;
@@ -38,6 +44,7 @@ final class DiskSpace {
         level = space.level();
         full = space.full();
         ignoredCommands = ignoredCommands && level == SpaceLevel.EXHAUSTED;
+        blockedIndex = ignoredCommands ? blockedIndex : 0;
     }
 
     boolean isAmple() {
@@ -62,19 +69,23 @@ final class DiskSpace {
      * Returns whether this node ignores an append. For a while after it has ignored commands, it also ignores probes:
      * after a response, the leader would send all the commands again at once.
      */
-    boolean ignores(AppendCheck check, long nowNanos) {
+    boolean ignores(AppendCheck check, long leaderCommit, long nowNanos) {
         if (level != SpaceLevel.EXHAUSTED || (!full && endsRestore(check.fresh()))) {
             return false;
         }
+        boolean needed = !full && leaderCommit < blockedIndex && nowNanos - blockedAtNanos >= pauseNanos / 4;
         for (Entry entry : check.fresh()) {
             if (entry.type() == EntryType.RESTORE
-                    || (entry.type() == EntryType.COMMAND && !followerAccepts(entry.payload()))) {
+                    || (entry.type() == EntryType.COMMAND && !needed && !followerAccepts(entry.payload()))) {
                 ignoredCommands = true;
                 ignoredAtNanos = nowNanos;
+                long index = entry.type() == EntryType.COMMAND ? entry.index() : 0;
+                blockedAtNanos = index == blockedIndex ? blockedAtNanos : nowNanos;
+                blockedIndex = index;
                 return true;
             }
         }
-        return check.fresh().isEmpty() && ignoredCommands && nowNanos - ignoredAtNanos < pauseNanos;
+        return check.fresh().isEmpty() && !needed && ignoredCommands && nowNanos - ignoredAtNanos < pauseNanos;
     }
 
     private static boolean endsRestore(List<Entry> entries) {

@@ -209,7 +209,7 @@ final class Follower extends NonLeader {
         if (check.verdict() == AppendCheck.Verdict.MALFORMED
                 || !history.passes(message)
                 || context.fetch.rejectsAppendAfter(message.prevLogIndex(), leader)
-                || context.disk.space().ignores(check, context.now())) {
+                || context.disk.space().ignores(check, message.leaderCommit(), context.now())) {
             return;
         }
         switch (check.verdict()) {
