@@ -36,6 +36,10 @@ final class RocksCapture implements Engine.Capture {
     /** RocksDB's Java API cannot wait for a flush without starting another one. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /** Counts all errors since the database was opened, also those from which it has recovered. */
+    private static final String ERRORS = "rocksdb.background-errors";
+
+    private final long earlierErrors;
     private final RocksDatabase owner;
     private final RocksDB db;
     private final Path folder;
@@ -58,6 +62,7 @@ final class RocksCapture implements Engine.Capture {
         this.db = database.db();
         this.folder = folder;
         this.home = home;
+        this.earlierErrors = database.property(ERRORS);
         this.collected = database.flushAndRun(this::collect);
     }
 
@@ -99,7 +104,7 @@ final class RocksCapture implements Engine.Capture {
 
     private void awaitFlush() throws RocksDBException, IOException {
         while (db.getLongProperty("rocksdb.num-immutable-mem-table") > 0) {
-            if (db.getLongProperty("rocksdb.background-errors") > 0) {
+            if (db.getLongProperty(ERRORS) > earlierErrors) {
                 throw new IOException("a write to its files has failed");
             }
             LockSupport.parkNanos(POLL_NANOS);
