@@ -92,6 +92,15 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} does not respond."
           remedy: docs/server/alerts.md#jangadadiskhangs
+      - alert: JangadaSnapshotOverdue
+        expr: |
+          jangada_snapshot_overdue{job=~".*jangada.*"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot take a snapshot, so its log grows."
+          remedy: docs/server/alerts.md#jangadasnapshotoverdue
       - alert: JangadaStoreNearlyFull
         expr: |
           etcd_mvcc_db_total_size_in_bytes{job=~".*jangada.*"} / etcd_server_quota_backend_bytes > 0.8
@@ -103,12 +112,12 @@ groups:
           remedy: docs/server/alerts.md#jangadastorenearlyfull
       - alert: JangadaIndexNearlyFull
         expr: |
-          jangada_index_memory_bytes{job=~".*jangada.*"} / jangada_index_memory_limit_bytes > 0.8
+          jangada_index_live_bytes{job=~".*jangada.*"} / jangada_index_memory_limit_bytes > 0.8
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The index of {{ $labels.instance }} has more than 80 % of its memory."
+          summary: "The live data of {{ $labels.instance }} takes more than 80 % of the memory of its index."
           remedy: docs/server/alerts.md#jangadaindexnearlyfull
       - alert: JangadaNoSpace
         expr: |

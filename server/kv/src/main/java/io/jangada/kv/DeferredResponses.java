@@ -79,13 +79,13 @@ public final class DeferredResponses {
 
     /**
      * Keeps the history that the commands proposed from now on can read. Later compactions take effect, but remove
-     * nothing from the disk until the hold is closed.
+     * nothing from the disk until the hold is closed, or until {@linkplain StoreHistory#hurry writes wait} for them.
+     * The command of the hold can be such a write.
      */
     public Hold hold() {
         try (View view = generations.acquire()) {
             long revision = view.meta().compactRevision();
-            // The view holds the same revision, so this succeeds.
-            view.holds().tryHold(revision);
+            view.holds().holdSoftly(revision);
             return new Hold(view.holds(), revision);
         }
     }
@@ -106,20 +106,20 @@ public final class DeferredResponses {
          *
          * @param outline the result of the command, which was proposed after this hold was created
          * @param sizeListener as in {@link KeyValueStore#readOnlyTxn(TxnRequest, LongConsumer)}
-         * @throws KvException with {@link KvError#COMPACTED} if a snapshot without the history has replaced the state
+         * @throws KvException with {@link KvError#COMPACTED} if a snapshot or an urgent removal has taken the history
          */
         public KvResponse complete(KvRequest request, KvResponse outline, LongConsumer sizeListener) {
             try (View view = generations.acquire()) {
                 long revision = view.meta().revision();
                 KvException.throwIf(revision < outline.revision() ? KvError.COMPACTED : null);
                 // Another thread may close this hold meanwhile, so the read takes its own.
-                boolean held = view.holds() == holds && holds.tryHold(heldRevision);
+                boolean held = view.holds() == holds;
+                long oldest = held ? holds.holdFrom(heldRevision) : view.meta().compactRevision();
                 try {
-                    long oldest = held ? heldRevision : view.meta().compactRevision();
                     return new ResponseData(view, oldest, sizeListener).addTo(outline, request.content());
                 } finally {
                     if (held) {
-                        holds.release(heldRevision);
+                        holds.release(oldest);
                     }
                 }
             }
@@ -129,7 +129,7 @@ public final class DeferredResponses {
         @Override
         public void close() {
             if (!released.getAndSet(true)) {
-                holds.release(heldRevision);
+                holds.releaseSoft(heldRevision);
             }
         }
     }

@@ -70,6 +70,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
     private final LeaseTimes leases;
     private final Watches watches;
     private final SmallTables tables = new SmallTables();
+    private final StoreHistory history;
     private final StoreWriter writer;
 
     private KeyValueStore(Engine engine, StoreThreads threads, LongSupplier nanoClock, IndexMemory memory) {
@@ -82,7 +83,8 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
         this.responses = new DeferredResponses(generations);
         this.leases = new LeaseTimes(nanoClock);
         this.watches = new Watches(generations::tryAcquire, threads.watches());
-        this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads);
+        this.history = new StoreHistory(generations, nanoClock);
+        this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads, history);
     }
 
     /**
@@ -98,6 +100,11 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
     /** Opens the store as {@link #open(Engine)} does, with another source of nanoseconds for the times of leases. */
     public static KeyValueStore open(Engine engine, LongSupplier nanoClock) {
         return open(engine, StoreThreads.none(), nanoClock);
+    }
+
+    /** Opens the store as {@link #open(Engine, LongSupplier)} does, for another heap than that of this process. */
+    public static KeyValueStore open(Engine engine, LongSupplier nanoClock, IndexMemory memory) {
+        return open(engine, StoreThreads.none(), nanoClock, memory);
     }
 
     /**
@@ -406,6 +413,21 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
      */
     public long indexBytes() {
         return writer.indexBytes();
+    }
+
+    /** Returns the part of {@link #indexBytes} that is not history, so that no compaction frees it. Thread-safe. */
+    public long liveIndexBytes() {
+        return writer.liveIndexBytes();
+    }
+
+    /** Returns the shares of the heap for this store. */
+    public IndexMemory memory() {
+        return generations.memory();
+    }
+
+    /** Returns the measures of the history. */
+    public StoreHistory history() {
+        return history;
     }
 
     /**

@@ -15,6 +15,8 @@ import io.jangada.kv.watch.Watches;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreWriter {
     private static final Logger LOG = LoggerFactory.getLogger(StoreWriter.class);
+    private static final long POLL_NANOS = 1_000_000;
 
     private final Generations generations;
     private final DeferredResponses responses;
@@ -31,6 +34,7 @@ final class StoreWriter {
     private final LeaseTimes leases;
     private final Watches watches;
     private final StoreThreads threads;
+    private final StoreHistory history;
     private final StateMarks marks = new StateMarks();
     final AppliedCounts counts = new AppliedCounts();
     /** The last applied entry. Its term is 0 while a store of an older program version provides only a lower bound. */
@@ -51,13 +55,15 @@ final class StoreWriter {
             SmallTables tables,
             LeaseTimes leases,
             Watches watches,
-            StoreThreads threads) {
+            StoreThreads threads,
+            StoreHistory history) {
         this.generations = generations;
         this.responses = responses;
         this.tables = tables;
         this.leases = leases;
         this.watches = watches;
         this.threads = threads;
+        this.history = history;
         tables.reset(generations.current().engine());
         try (View view = generations.acquire()) {
             applied = new LogPosition(view.meta().appliedIndex(), view.meta().knownTerm());
@@ -126,8 +132,17 @@ final class StoreWriter {
     }
 
     long indexBytes() {
-        return generations.indexBytes()
-                + IndexMemory.ofTables((long) leases.count() + tables.alarms().size(), tables.auth());
+        return generations.indexBytes() + tableBytes();
+    }
+
+    long liveIndexBytes() {
+        try (View view = generations.acquire()) {
+            return (view.hasIndex() ? view.index().liveBytes() : 0) + tableBytes();
+        }
+    }
+
+    private long tableBytes() {
+        return IndexMemory.ofTables((long) leases.count() + tables.alarms().size(), tables.auth());
     }
 
     private long heapBytes() {
@@ -141,7 +156,13 @@ final class StoreWriter {
     private void makeRoom() {
         Generation current = generations.current();
         if (threads.inBackground()) {
-            current.compaction().removedBefore(compactRevision()).join();
+            CompletableFuture<Void> removed = current.compaction().removedBefore(compactRevision());
+            // The hold of a later command would otherwise wait for this thread, and this thread for the hold.
+            while (!removed.isDone()) {
+                history.hurry();
+                LockSupport.parkNanos(this, POLL_NANOS);
+            }
+            removed.join();
         }
         current.views().freeRemoved();
         if (heapBytes() > generations.memory().ceilingBytes()) {

@@ -36,6 +36,12 @@ class IndexBytesTest {
                     assertThat(new long[] {restarted.indexBytes(), restored.indexBytes()})
                             .as("seed %d, entry %d", seed, index)
                             .containsOnly(steady.indexBytes());
+                    assertThat(new long[] {restarted.liveIndexBytes(), restored.liveIndexBytes()})
+                            .containsOnly(steady.liveIndexBytes());
+                    assertThat(steady.liveIndexBytes() + steady.history().indexBytes())
+                            .isEqualTo(steady.indexBytes() + steady.keptDeletionBytes());
+                    assertThat(restarted.history().diskBytes())
+                            .isEqualTo(steady.history().diskBytes());
                 }
                 long[] ofStream = {0};
                 StateSummary.read(

@@ -8,6 +8,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.kv.mvcc.View.IndexReleasedException;
@@ -16,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
@@ -168,6 +170,21 @@ class SmallHeapTest {
             }
             restore.get();
             assertThat(store.keyCount()).isEqualTo(45);
+        }
+    }
+
+    @Test
+    void theHoldOfALaterCommandDoesNotStopAFullStore() {
+        try (KeyValueStore store = open(new MemoryEngine());
+                DeferredResponses.Hold hold = store.responses().hold()) {
+            fill(store, 40);
+            apply(store, Requests.delete("k", "l"));
+            fill(store, 1);
+            apply(store, new CompactRequest(store.revision(), false));
+            fill(store, 39);
+            KvResponse.Range outline = new KvResponse.Range(store.revision(), List.of(), false, 0);
+            assertThat(hold.complete(Requests.range("k", "l"), outline, bytes -> {}))
+                    .isEqualTo(store.range(Requests.range("k", "l")));
         }
     }
 

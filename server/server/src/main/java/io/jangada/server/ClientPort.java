@@ -100,9 +100,8 @@ public final class ClientPort implements AutoCloseable {
 
     private static ConnectionGate.State gateFor(Rebuild.State store) {
         return switch (store) {
-            case REBUILDING -> ConnectionGate.State.CLOSED;
-            case ISOLATED -> ConnectionGate.State.OPEN;
-            case CURRENT -> ConnectionGate.State.ALWAYS_OPEN;
+            case REBUILDING, OUT_OF_SPACE -> ConnectionGate.State.CLOSED;
+            case ISOLATED, CURRENT -> ConnectionGate.State.OPEN;
         };
     }
 

@@ -8,6 +8,7 @@ import io.jangada.server.cluster.AutoCompaction;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.DiskSpaceReclaimer;
 import io.jangada.server.cluster.DivergenceCheck;
+import io.jangada.server.cluster.HistoryRelief;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.LeaseExpiry;
 import io.jangada.server.cluster.MemberAddress;
@@ -38,10 +39,11 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
                 List.of(config.advertisePeerUrl()),
                 clientUrls,
                 MemberAddress.OWN_LEVEL,
-                IndexQuota.announcement());
+                IndexQuota.announcement(backend.store()));
         DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(backend.node(), backend.store());
         LeaseExpiry.begin(backend, timers.get());
         new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), config.history()).begin();
+        backend.damage().repeatSnapshots(backend.node(), timers.get());
         new TokenUpkeep(backend.access().tokens(), requests, timers.get()).begin();
         backend.rebuild().begin(timers.get()).thenRun(() -> {
             new DivergenceCheck(backend, timers.get(), backend.readPool().wholeStore())
@@ -49,6 +51,7 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
                     .thenRun(backend.rebuild()::compared);
             ready.run();
             new AlarmUpkeep(backend, timers.get(), reclaimer::setQuotaExceeded, endStreams).begin();
+            HistoryRelief.begin(backend, timers.get(), reclaimer::setHistoryFillsDisk);
             new MemberAnnouncement(backend, timers.get(), address, new MovedMembers(config)).begin();
         });
     }

@@ -31,8 +31,11 @@ import java.util.stream.Collectors;
  * <p>All calls throw {@link ClientException}.
  */
 public final class AdminClient {
-    private static final Set<String> WRONG_SERVER =
-            Set.of(ServerError.REBUILDING.text(), ServerError.NOT_FOR_LEARNERS.text(), ServerError.NOT_LEADER.text());
+    private static final Set<String> WRONG_SERVER = Set.of(
+            ServerError.REBUILDING.text(),
+            ServerError.BEHIND_FULL_DISK.text(),
+            ServerError.NOT_FOR_LEARNERS.text(),
+            ServerError.NOT_LEADER.text());
 
     private final List<ServerEndpoint> endpoints;
 

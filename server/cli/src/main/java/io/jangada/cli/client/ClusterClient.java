@@ -220,6 +220,7 @@ public final class ClusterClient {
     private static boolean isFromWrongServer(StatusRuntimeException e) {
         String text = e.getStatus().getDescription();
         return ServerError.NOT_FOR_LEARNERS.text().equals(text)
+                || ServerError.BEHIND_FULL_DISK.text().equals(text)
                 || ServerError.REBUILDING.text().equals(text);
     }
 

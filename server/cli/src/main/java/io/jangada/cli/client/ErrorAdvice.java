@@ -8,12 +8,9 @@ import java.util.Map;
 /** Remedies for the errors of etcd's API. The server cannot add them, because clients compare the exact text. */
 public final class ErrorAdvice {
     private static final String NO_SPACE = """
-            The index of keys, a disk or the quota is full. 'jangada status' shows which, and the current revision.
-            To free space:
-              1. jangada del KEY --prefix    (if this is rejected too, delete smaller ranges and compact after each)
-              2. jangada status              (for the revision after the deletion)
-              3. jangada compact REVISION --physical
-              4. jangada defrag --cluster
+            The index of keys, a disk or the quota is full. 'jangada status' shows which.
+            To free space, run 'jangada del KEY --prefix'. If this is rejected too, delete smaller ranges.
+            Only a quota also counts the history: then run 'jangada compact REVISION' after the deletion.
             Or give all servers more memory (JANGADA_MEMORY), disk space or quota (--quota-backend-bytes).
             The alarm ends automatically when there is space.""";
 

@@ -88,7 +88,7 @@ class LostConnectionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NOT_FOR_LEARNERS", "REBUILDING"})
+    @EnumSource(names = {"NOT_FOR_LEARNERS", "REBUILDING", "BEHIND_FULL_DISK"})
     void aWriteThatAMemberCannotServeGoesToTheNextEndpoint(ServerError error) {
         Server learner = Server.builder()
                 .http(0)

@@ -29,21 +29,26 @@ public final class Index {
     private final RowTree leased;
     private final RowLog log;
     private long addedBytes;
+    private long liveBytes;
+    private long replacedDiskBytes;
 
     public Index() {
-        this(RowTree.byKey(), RowTree.byLease(), new RowLog(), 0);
+        this(RowTree.byKey(), RowTree.byLease(), new RowLog());
     }
 
-    private Index(RowTree keys, RowTree leased, RowLog log, long addedBytes) {
+    private Index(RowTree keys, RowTree leased, RowLog log) {
         this.keys = keys;
         this.leased = leased;
         this.log = log;
-        this.addedBytes = addedBytes;
     }
 
     /** Returns an index with the same rows, in constant time. Do not change this one afterwards. */
     public Index copy() {
-        return new Index(keys.copy(), leased.copy(), log.copy(), addedBytes);
+        Index copy = new Index(keys.copy(), leased.copy(), log.copy());
+        copy.addedBytes = addedBytes;
+        copy.liveBytes = liveBytes;
+        copy.replacedDiskBytes = replacedDiskBytes;
+        return copy;
     }
 
     public RowLog log() {
@@ -105,7 +110,21 @@ public final class Index {
             leased.put(row);
         }
         log.append(row);
-        addedBytes += bytesOf(row, row.replaced() == null);
+        Row replaced = row.replaced();
+        addedBytes += bytesOf(row, replaced == null);
+        int moreKeys = (row.isDeletion() ? 0 : 1) - (replaced == null ? 0 : 1);
+        liveBytes += moreKeys * (VERSION_BYTES + bytesOfKey(row.keyBytes().length));
+        replacedDiskBytes += (replaced == null ? 0 : replaced.diskBytes()) + (row.isDeletion() ? row.diskBytes() : 0);
+    }
+
+    /** Returns the memory of the keys that exist, with one version each. No compaction can free it. */
+    public long liveBytes() {
+        return liveBytes;
+    }
+
+    /** Returns the {@linkplain Row#diskBytes disk space} of all replaced versions and deletions ever added. */
+    public long replacedDiskBytes() {
+        return replacedDiskBytes;
     }
 
     /**

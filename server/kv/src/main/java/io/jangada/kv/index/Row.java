@@ -16,6 +16,9 @@ public sealed class Row {
     public static final Comparator<Row> IN_TIME =
             Comparator.comparingLong(Row::mod).thenComparingInt(Row::sub);
 
+    /** The size of a row and of the address of its value on disk, without key and value. */
+    private static final int DISK_BYTES = 64;
+
     private final long mod;
     private final int sub;
     private byte[] key;
@@ -103,6 +106,11 @@ public sealed class Row {
     /** Returns the size of key and value. */
     public long sizeBytes() {
         return (long) key.length + valueBytes();
+    }
+
+    /** Returns the approximate disk space of this row and its value, before compression. */
+    public long diskBytes() {
+        return DISK_BYTES + sizeBytes();
     }
 
     public boolean isDeletion() {

@@ -1,5 +1,6 @@
 package io.jangada.kv.mvcc;
 
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -12,6 +13,10 @@ public final class HistoryHolds {
     /** The number of open holds for each revision. */
     private final NavigableMap<Long, Integer> holds = new TreeMap<>();
 
+    /** The holds of responses. They do not keep the history before {@link #overruled}. */
+    private final NavigableMap<Long, Integer> softHolds = new TreeMap<>();
+
+    private volatile long overruled = Long.MIN_VALUE;
     private volatile Runnable whenReleased = () -> {};
     private volatile BooleanSupplier awaited = () -> false;
     /** The oldest revision whose state and events are complete. */
@@ -52,12 +57,43 @@ public final class HistoryHolds {
         return true;
     }
 
+    /** Keeps as much of the history from a revision on as still exists, and returns the revision that it holds. */
+    public synchronized long holdFrom(long revision) {
+        long held = Math.max(revision, oldest);
+        holds.merge(held, 1, Integer::sum);
+        return held;
+    }
+
+    /** Keeps the history from a revision on, until writes need its memory. */
+    public synchronized void holdSoftly(long revision) {
+        softHolds.merge(revision, 1, Integer::sum);
+    }
+
+    /** Lets removals up to this revision pass soft holds and slow watches. */
+    void overrule(long revision) {
+        overruled = revision;
+    }
+
+    /** Returns the revision before which readers must release the history, because writes need its memory. */
+    long overruled() {
+        return overruled;
+    }
+
     /** Ends one hold. */
     public void release(long revision) {
+        release(holds, revision);
+    }
+
+    /** Ends one soft hold. */
+    public void releaseSoft(long revision) {
+        release(softHolds, revision);
+    }
+
+    private void release(Map<Long, Integer> kind, long revision) {
         boolean delayed;
         synchronized (this) {
-            delayed = holds.computeIfPresent(revision, (unused, count) -> count == 1 ? null : count - 1) == null
-                    && revision == blocking;
+            delayed = kind.computeIfPresent(revision, (unused, count) -> count == 1 ? null : count - 1) == null
+                    && revision <= blocking;
         }
         if (delayed) {
             whenReleased.run();
@@ -67,6 +103,9 @@ public final class HistoryHolds {
     /** Returns the highest revision up to this one that no hold prevents a removal from reaching. */
     synchronized long reachable(long revision) {
         long reachable = holds.isEmpty() ? revision : Math.min(revision, holds.firstKey());
+        if (!softHolds.isEmpty()) {
+            reachable = Math.min(reachable, Math.max(softHolds.firstKey(), overruled));
+        }
         blocking = reachable < revision ? reachable : Long.MIN_VALUE;
         return reachable;
     }

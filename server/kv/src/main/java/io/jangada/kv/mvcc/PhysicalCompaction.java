@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PhysicalCompaction {
     private static final long MILLIS_FOR_WATCHES = 20;
+    /** The time that writes wait for watches and responses. Those that keep up need far less. */
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final long MINUTES_TO_RETRY = 1;
     private static final long SECONDS_TO_FINISH = 1;
     private static final int MAX_IDLE_FINISHES = 60;
@@ -51,6 +54,10 @@ public final class PhysicalCompaction {
 
     private long target;
     private long done;
+    /** The value of {@link #done} when writes began to wait, and that time. */
+    private long hurriedAfter = -1;
+
+    private long hurriedNanos;
     private boolean scheduled;
     private boolean running;
     private boolean stopped;
@@ -84,6 +91,28 @@ public final class PhysicalCompaction {
             removalDue = true;
         }
         schedule();
+    }
+
+    /** Records that a write waits for the removal. Call this repeatedly, as long as it does. */
+    public void hurry(long nowNanos) {
+        synchronized (this) {
+            if (done >= target) {
+                return;
+            }
+            if (hurriedAfter != done) {
+                hurriedAfter = done;
+                hurriedNanos = nowNanos;
+            }
+            if (nowNanos - hurriedNanos >= PATIENCE_NANOS) {
+                views.holds().overrule(target);
+            }
+        }
+        removeBefore(0);
+    }
+
+    /** Returns whether all changes before this revision have been removed. */
+    public synchronized boolean hasRemoved(long revision) {
+        return done >= revision;
     }
 
     /**
@@ -250,7 +279,7 @@ public final class PhysicalCompaction {
         if (views.holds().reachable(wanted) <= done) {
             return;
         }
-        if (grace.delays(wanted) && !atOnce) {
+        if (grace.delays(wanted) && !atOnce && wanted > views.holds().overruled()) {
             if (usesTimer) {
                 LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(MILLIS_FOR_WATCHES));
                 removeBefore(wanted);
@@ -274,7 +303,7 @@ public final class PhysicalCompaction {
             removal.step();
             yieldToWrites(events);
         }
-        views.removedBefore(revision, removal.freedBytes(), removal.keptBytes());
+        views.removedBefore(revision, removal);
         if (removal.rows() > 0) {
             views.refresh();
         }

@@ -20,8 +20,6 @@ final class SpaceReclaim {
     private static final long ENOUGH_BYTES = 1 << 20;
     /** The work grows with the store, so it waits until the removed data is at least this fraction of the store. */
     private static final long LEAST_FRACTION = 8;
-    /** The size of a row and of the address of its value on disk, without key and value. */
-    private static final long ROW_BYTES = 64;
 
     private final Engine engine;
     private final Views views;
@@ -43,7 +41,7 @@ final class SpaceReclaim {
      * @return whether no work is left; if not, call {@link #everything} later
      */
     boolean removed(long changes, long bytes, long lastRevision) {
-        pendingBytes += bytes + changes * ROW_BYTES;
+        pendingBytes += bytes;
         pendingChanges += changes;
         if (pressure.isHigh()) {
             return pendingChanges == 0 || everything();

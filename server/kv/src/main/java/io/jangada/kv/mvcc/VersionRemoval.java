@@ -69,14 +69,14 @@ final class VersionRemoval {
         RowRecords.delete(batch, row);
         values.remove(row);
         rows++;
-        dataBytes += row.sizeBytes();
+        dataBytes += row.diskBytes();
     }
 
     long rows() {
         return rows;
     }
 
-    /** Returns the size of the removed keys and values. */
+    /** Returns the disk space of the removed rows. */
     long dataBytes() {
         return dataBytes;
     }

@@ -65,6 +65,11 @@ public final class ViewScan implements RangeScan {
         return view.holds().isAwaited();
     }
 
+    /** Returns whether writes wait for the memory that this scan keeps. */
+    public boolean blocksWrites() {
+        return view.meta().compactRevision() < view.holds().overruled();
+    }
+
     private @Nullable Row nextRow() {
         return returned++ < limit ? read.next(versions, unused -> {}) : null;
     }

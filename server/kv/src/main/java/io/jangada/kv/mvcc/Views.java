@@ -32,7 +32,7 @@ public final class Views {
     /** The events before this revision are removed from the engine. */
     private volatile long removedBefore;
 
-    private volatile Freed freed = new Freed(0, 0);
+    private volatile Freed freed = new Freed(0, 0, 0);
 
     private final AtomicInteger open = new AtomicInteger();
 
@@ -40,7 +40,7 @@ public final class Views {
     private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
 
     /** The part of {@link Index#addedBytes} that compactions have freed, and that of {@link #keptBytes}. */
-    private record Freed(long bytes, long keptBytes) {}
+    private record Freed(long bytes, long keptBytes, long diskBytes) {}
 
     /** Reads the index of a store with the current format. An empty engine gets its first records. */
     public Views(Engine engine, IndexRoom room, Consumer<EngineException> whenDamaged) {
@@ -101,6 +101,11 @@ public final class Views {
     /** Returns the memory of the deletions at the revision of the last removal, which watches can still get. */
     public long keptBytes() {
         return freed.keptBytes();
+    }
+
+    /** Returns the disk space of a view's replaced versions and deletions that no compaction has removed. */
+    public long historyDiskBytes(View view) {
+        return view.hasIndex() ? Math.max(0, view.index().replacedDiskBytes() - freed.diskBytes()) : 0;
     }
 
     /** Returns the current view, which the caller must close soon; null if no more readers are accepted. */
@@ -171,9 +176,10 @@ public final class Views {
     }
 
     /** Records that all changes before this revision were removed from the engine. Only for the compaction's thread. */
-    void removedBefore(long revision, long freedBytes, long keptBytes) {
+    void removedBefore(long revision, VersionRemoval removal) {
         removedBefore = revision;
-        freed = new Freed(freed.bytes() + freedBytes, keptBytes);
+        freed = new Freed(
+                freed.bytes() + removal.freedBytes(), removal.keptBytes(), freed.diskBytes() + removal.dataBytes());
     }
 
     View acquireOpen() {

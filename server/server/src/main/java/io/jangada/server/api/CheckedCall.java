@@ -71,6 +71,10 @@ final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             start.run();
             return;
         }
+        if (backend.rebuild().lacksSpace()) {
+            end(ServerError.BEHIND_FULL_DISK.status());
+            return;
+        }
         Duration timeout = Duration.ofNanos(
                 UnaryCall.deadlineOf(context, backend.limits(), context.nanoTime()) - context.nanoTime());
         after(

@@ -19,11 +19,15 @@ final class MemberProblems {
         List<String> problems = new ArrayList<>();
         if (status.raft().leader().isNone()) {
             problems.add(ServerError.NO_LEADER.text());
+        } else if (rebuild.lacksSpace()) {
+            problems.add(ServerError.BEHIND_FULL_DISK.text());
         } else if (!rebuild.mayAnswer()) {
             problems.add(ServerError.REBUILDING.text());
         }
         alarms.forEach(alarm -> problems.add(textOf(alarm)));
         damage.found().ifPresent(problems::add);
+        damage.failedSnapshot(status.raft().snapshotIndex())
+                .ifPresent(reason -> problems.add("snapshots fail, so the log grows: " + reason));
         DiskStall stall = status.disk().stall();
         if (stall.isThere()) {
             problems.add("the disk has not responded for " + stall.forNanos() / NANOS_PER_MILLISECOND + " ms; "

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * Checks once per second whether an alarm must be raised or disarmed.
  *
  * <ul>
- *   <li>Each member raises NOSPACE when its store exceeds the quota or its index fills its memory, and disarms it when
- *       there is space again.
+ *   <li>Each member raises NOSPACE when its store exceeds the quota or its live data fills the index, and disarms it
+ *       when there is space again.
  *   <li>The leader disarms the alarms of removed members, and NOSPACE of silent ones when their data has shrunk.
  *   <li>A member with corrupt data ends its watches and transfers its leadership, because a leader sends its data to
  *       new members.
@@ -88,7 +88,8 @@ public final class AlarmUpkeep {
     /** A member that is down cannot end its alarm. It gets the deletions and compactions when it returns. */
     private void checkSilentMembers() {
         for (Alarm alarm : store.alarms()) {
-            boolean cured = isOfIndex(alarm) ? store.indexBytes() < index.limitBytes() : quotaBytes > 0 && !exceeded;
+            boolean cured =
+                    isOfIndex(alarm) ? store.liveIndexBytes() < index.limitBytes() : quotaBytes > 0 && !exceeded;
             if (cured && alarm.type() == Alarm.Type.NOSPACE && isOfServer(alarm) && isSilent(alarm.member())) {
                 change(false, alarm);
             }
@@ -141,15 +142,15 @@ public final class AlarmUpkeep {
         List<Alarm> raised = store.alarms().stream()
                 .filter(alarm -> alarm.member() == self && alarm.type() == Alarm.Type.NOSPACE)
                 .toList();
-        long indexBytes = store.indexBytes();
-        boolean indexIsFull = indexBytes >= KeyValueStore.maxIndexBytes();
+        long indexBytes = store.liveIndexBytes();
+        boolean indexIsFull = indexBytes >= store.memory().limitBytes();
         if (!raised.isEmpty()) {
             raised.stream()
                     .filter(alarm -> isOfServer(alarm) && !(isOfIndex(alarm) ? indexIsFull : isExceeded))
                     .forEach(alarm -> change(false, alarm));
         } else if (indexIsFull) {
             String detail = INDEX_DETAIL + (indexBytes >> 20) + " MiB of memory, which is its limit. Delete keys"
-                    + " (jangada del) and compact (jangada compact), or remove leases, users or roles. Or restart the"
+                    + " (jangada del), or remove leases, users or roles. Or restart the"
                     + " members one at a time with " + IndexMemory.settingFor(indexBytes);
             change(true, new Alarm(self, Alarm.Type.NOSPACE, detail));
         } else if (isExceeded) {

@@ -7,15 +7,19 @@ import io.jangada.api.NodeEvent;
 import io.jangada.api.RaftNode;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.EngineException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/** Records the first damage that is found in the files of a store. Thread-safe. */
+/** Records the first damage that is found in the files of a store, and its last failed snapshot. Thread-safe. */
 public final class DamageWatch {
     private static final String DAMAGED_STATE = DamagedStateException.class.getName() + ": ";
+    private static final Duration SNAPSHOT_PAUSE = Duration.ofMinutes(1);
 
     private final CompletableFuture<String> found = new CompletableFuture<>();
+    private volatile NodeEvent.@Nullable SnapshotFailed failedSnapshot;
 
     /** Starts to watch the reads of the store, and the snapshots and commands of its node. */
     public static DamageWatch begin(RaftNode<?> node, KeyValueStore store) {
@@ -24,6 +28,9 @@ public final class DamageWatch {
         node.onStatusChange(status -> damageOf(status.failure()).ifPresent(watch::report));
         // The node finds damage when it sends a file that its snapshot shares with the store. The next snapshot fails.
         node.observe(NodeEvent.SnapshotFailed.class, failed -> {
+            if (failed.peer().isNone()) {
+                watch.failedSnapshot = failed;
+            }
             int at = failed.reason().indexOf(DAMAGED_STATE);
             if (at >= 0) {
                 watch.report(failed.reason().substring(at + DAMAGED_STATE.length()));
@@ -51,6 +58,22 @@ public final class DamageWatch {
     /** Returns a description of the damage, if any was found. */
     public Optional<String> found() {
         return found.isDone() ? Optional.of(found.join()) : Optional.empty();
+    }
+
+    /** Returns why the node could not write a snapshot, unless the one at this index is at least as new. */
+    public Optional<String> failedSnapshot(long snapshotIndex) {
+        return Optional.ofNullable(failedSnapshot)
+                .filter(failed -> failed.index() > snapshotIndex)
+                .map(NodeEvent.SnapshotFailed::reason);
+    }
+
+    /** Repeats a failed snapshot regularly. The node itself would wait until the next one is due. */
+    public void repeatSnapshots(RaftNode<?> node, ScheduledExecutorService timer) {
+        RegularCheck.begin(timer, SNAPSHOT_PAUSE, "repeat a snapshot", () -> {
+            if (failedSnapshot(node.status().raft().snapshotIndex()).isPresent()) {
+                node.takeSnapshot();
+            }
+        });
     }
 
     /** Runs the action once, when damage has been found. The action must not block. */

@@ -45,6 +45,7 @@ public final class DiskSpaceReclaimer {
     private long lastSize;
     private int roundsWithoutProgress;
     private volatile boolean quotaExceeded;
+    private volatile boolean historyFillsDisk;
 
     private DiskSpaceReclaimer(RaftNode<KvResponse> node, KeyValueStore store) {
         this.node = node;
@@ -116,8 +117,16 @@ public final class DiskSpaceReclaimer {
         store.spaceIsShort(isShort(node.status()));
     }
 
+    /** Sets whether history was compacted to keep the disk above its reserve. */
+    public void setHistoryFillsDisk(boolean fills) {
+        if (fills != historyFillsDisk) {
+            historyFillsDisk = fills;
+            store.spaceIsShort(isShort(node.status()));
+        }
+    }
+
     private boolean isShort(NodeStatus status) {
-        return quotaExceeded || status.disk().space().level() != SpaceLevel.AMPLE;
+        return quotaExceeded || historyFillsDisk || status.disk().space().level() != SpaceLevel.AMPLE;
     }
 
     private void reclaimed() {

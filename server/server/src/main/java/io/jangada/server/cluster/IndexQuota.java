@@ -1,13 +1,12 @@
 package io.jangada.server.cluster;
 
 import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.OverloadedException;
 import io.jangada.core.model.Membership;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.AuthRequest;
-import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
@@ -21,11 +20,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Proposes the commands of clients so that the index of the store fits into the memory of every member. Thread-safe.
@@ -34,15 +31,12 @@ import org.slf4j.LoggerFactory;
  *   <li>Leases, alarms, users and roles {@linkplain KeyValueStore#indexBytes count} as part of the index.
  *   <li>A member cannot refuse a committed command. So the limit is the smallest one that any member has
  *       {@linkplain MemberAddress#maxIndexBytes announced}, also if that member is down or lags.
- *   <li>While the index is at the limit, commands that add to it are rejected.
+ *   <li>While the live data is at the limit, commands that add to the index are rejected.
+ *   <li>While history fills the rest of the index or the disk, they wait for the {@link HistoryRelief}.
  *   <li>Commands that the members have proposed but not applied may add a sixth of the limit. Further ones wait.
- *   <li>If the {@linkplain KeyValueStore#keptDeletionBytes deletions at the compact revision} fill the rest, the member
- *       compacts one more revision.
  * </ul>
  */
 public final class IndexQuota {
-    private static final Logger LOG = LoggerFactory.getLogger(IndexQuota.class);
-
     /**
      * The weight of a put that keeps its value. The store writes that value again, so small commands could otherwise
      * fill the disk before its limits react.
@@ -62,19 +56,21 @@ public final class IndexQuota {
     /** The part of the reserved bytes whose commands have an unknown outcome. They can still be applied. */
     private final AtomicLong unknownBytes = new AtomicLong();
 
-    private final AtomicBoolean compacting = new AtomicBoolean();
-    private volatile KnownLimit known = new KnownLimit(Membership.NONE, IndexMemory.ofThisProcess(), 1);
+    private final HistoryRelief relief;
+    private volatile KnownLimit known;
 
     /** The limit of a membership, whose addresses are too expensive to parse for each command. */
     private record KnownLimit(Membership members, IndexMemory memory, int count) {}
 
     public IndexQuota(LocalMember member) {
         this.member = member;
+        this.relief = new HistoryRelief(member);
+        this.known = new KnownLimit(Membership.NONE, member.store().memory(), 1);
     }
 
     /** Returns the {@linkplain MemberAddress#maxIndexBytes value} that describes the heap of this member. */
-    public static long announcement() {
-        return IndexMemory.ofThisProcess().heapBytes() / ANNOUNCED_SHARE;
+    public static long announcement(KeyValueStore store) {
+        return store.memory().heapBytes() / ANNOUNCED_SHARE;
     }
 
     /** Returns the smallest limit of this member and the others, in bytes. */
@@ -90,7 +86,7 @@ public final class IndexQuota {
                     .filter(id -> !id.equals(member.clusterView().self()))
                     .mapToLong(id -> Member.of(id, members).maxIndexBytes() * ANNOUNCED_SHARE)
                     .filter(bytes -> bytes > 0)
-                    .reduce(IndexMemory.ofThisProcess().heapBytes(), Math::min);
+                    .reduce(member.store().memory().heapBytes(), Math::min);
             limit = new KnownLimit(
                     members, new IndexMemory(smallest), members.members().size());
             known = limit;
@@ -104,7 +100,8 @@ public final class IndexQuota {
         long bytes = growthOf(request.content());
         return bytes == 0
                 ? member.requests().propose(command, deadlineNanos, timer)
-                : member.requests().propose(command, attempt -> reserve(request, bytes, attempt), deadlineNanos, timer);
+                : member.requests()
+                        .propose(command, attempt -> reserve(request, bytes, attempt, timer), deadlineNanos, timer);
     }
 
     /** Returns at least the bytes by which the request can grow the index. */
@@ -131,21 +128,15 @@ public final class IndexQuota {
     }
 
     private CompletableFuture<KvResponse> reserve(
-            KvRequest request, long bytes, Supplier<CompletableFuture<KvResponse>> attempt) {
+            KvRequest request,
+            long bytes,
+            Supplier<CompletableFuture<KvResponse>> attempt,
+            ScheduledExecutorService timer) {
         KnownLimit smallest = smallest();
         long limit = smallest.memory().limitBytes();
-        long used = member.store().indexBytes();
-        long withDeletions = used + member.store().keptDeletionBytes();
-        if (used < limit && withDeletions >= limit && releaseDeletions()) {
-            return CompletableFuture.failedFuture(new ServerException(Limit.INDEX_MEMORY));
-        }
-        // Other additions leave room for the put that creates the next revision.
-        long ceiling = smallest.memory().ceilingBytes();
-        if (used >= limit
-                || withDeletions + bytes > ceiling
-                || (withDeletions > (limit + ceiling) / 2
-                        && !request.content().hasOperation(PutRequest.class::isInstance))) {
-            return CompletableFuture.failedFuture(new ServerException(ServerError.INDEX_FULL));
+        ServerException rejection = rejection(request, bytes, smallest.memory(), timer);
+        if (rejection != null) {
+            return CompletableFuture.failedFuture(rejection);
         }
         long before = reservedBytes.getAndAdd(bytes);
         if (before > 0 && before + bytes > limit / SHARE_IN_PROGRESS / smallest.count()) {
@@ -153,9 +144,8 @@ public final class IndexQuota {
             settleUnknownOutcomes();
             return CompletableFuture.failedFuture(new ServerException(Limit.INDEX_MEMORY));
         }
-        return attempt.get().whenComplete((response, failure) -> {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            if (cause instanceof OutcomeUnknownException) {
+        return attempt.get().exceptionallyCompose(this::waitIfDiskIsFreed).whenComplete((response, failure) -> {
+            if (causeOf(failure) instanceof OutcomeUnknownException) {
                 unknownBytes.addAndGet(bytes);
             } else {
                 reservedBytes.addAndGet(-bytes);
@@ -163,24 +153,40 @@ public final class IndexQuota {
         });
     }
 
-    /** Compacts the next revision. Returns false if there is none: a put must create it first. */
-    private boolean releaseDeletions() {
+    /** Returns why the index has no room for these bytes, or null. The request waits if history is the reason. */
+    private @Nullable ServerException rejection(
+            KvRequest request, long bytes, IndexMemory memory, ScheduledExecutorService timer) {
         KeyValueStore store = member.store();
-        long compacted = store.compactRevision();
-        // The deletions of an earlier compact revision count until the store has removed them.
-        if (!store.physicalCompaction(compacted).isDone()) {
-            return true;
+        long limit = memory.limitBytes();
+        long ceiling = memory.ceilingBytes();
+        long used = store.indexBytes() + store.keptDeletionBytes();
+        if (used < limit && used + bytes <= ceiling) {
+            relief.checkIndex(limit, used, timer);
+            return null;
         }
-        if (compacted == store.revision()) {
-            return false;
+        long live = store.liveIndexBytes();
+        if (live >= limit || live + bytes > ceiling) {
+            return new ServerException(ServerError.INDEX_FULL);
         }
-        if (store.keptDeletionBytes() > 0 && compacting.compareAndSet(false, true)) {
-            LOG.info("compacting the revision {}, because its deletions fill the memory of the index", compacted);
-            member.node()
-                    .propose(KvCommands.encode(store.auth().ofServer(new CompactRequest(compacted + 1, false))))
-                    .whenComplete((response, failure) -> compacting.set(false));
+        if (relief.freesIndex(timer)) {
+            return new ServerException(Limit.INDEX_MEMORY);
         }
-        return true;
+        // Only the deletions of the current revision remain. A put must create the next one, so others leave it room.
+        long remaining = store.indexBytes() + store.keptDeletionBytes();
+        boolean fits = remaining + bytes <= ceiling
+                && (remaining <= (limit + ceiling) / 2 || request.content().hasOperation(PutRequest.class::isInstance));
+        return fits ? null : new ServerException(ServerError.INDEX_FULL);
+    }
+
+    private CompletableFuture<KvResponse> waitIfDiskIsFreed(Throwable failure) {
+        boolean waits = causeOf(failure) instanceof OverloadedException overloaded
+                && overloaded.limit() == OverloadedException.Limit.SPACE
+                && member.store().history().mayFreeDiskSpace();
+        return CompletableFuture.failedFuture(waits ? new ServerException(Limit.DISK_SPACE) : failure);
+    }
+
+    private static @Nullable Throwable causeOf(@Nullable Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
     /** After a read barrier, the index of this member includes those of the commands that were committed. */

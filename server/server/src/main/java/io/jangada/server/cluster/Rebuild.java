@@ -28,13 +28,16 @@ public final class Rebuild {
         REBUILDING,
         /** Has the data of its last run, but no leader. Answers serializable reads. */
         ISOLATED,
-        /** Has been up to date since the start. This state is final. */
-        CURRENT
+        /** Has been up to date since the start. */
+        CURRENT,
+        /** Has been up to date, but its disk has no space for the later entries. Answers no client. */
+        OUT_OF_SPACE
     }
 
     private final RaftNode<?> node;
     private final ClusterRequests<?> requests;
 
+    private final FullDiskLag lag;
     private final LongConsumer saveIndex;
     private final long isolatedAtNanos;
     private final CompletableFuture<State> current = new CompletableFuture<>();
@@ -57,6 +60,7 @@ public final class Rebuild {
         this.requests = requests;
         this.neededIndex = neededIndex;
         this.saveIndex = saveIndex;
+        this.lag = new FullDiskLag(node, requests, Duration.ofNanos(timing.electionTimeoutMaxNanos()));
         this.ownIndex = node.status().raft().lastIndex();
         this.isolatedAtNanos = requests.deadlineAfter(Duration.ofNanos(2 * timing.electionTimeoutMaxNanos()));
     }
@@ -94,7 +98,7 @@ public final class Rebuild {
 
     public State state() {
         if (current.isDone()) {
-            return State.CURRENT;
+            return lag.isBehind() ? State.OUT_OF_SPACE : State.CURRENT;
         }
         NodeStatus status = node.status();
         RaftStatus raft = status.raft();
@@ -108,13 +112,21 @@ public final class Rebuild {
 
     /** Passes the state to the listener repeatedly, and {@link State#CURRENT} at once. Calls can overlap. */
     public void follow(ScheduledExecutorService timer, Consumer<State> listener) {
-        Future<?> checks = timer.scheduleWithFixedDelay(
-                () -> listener.accept(state()), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        current.thenAccept(listener.andThen(state -> checks.cancel(false)));
+        RegularCheck.begin(timer, Duration.ofMillis(CHECK_MILLIS), "check whether this member may answer", () -> {
+            lag.check(timer);
+            listener.accept(state());
+        });
+        current.thenAccept(listener);
     }
 
     public boolean mayAnswer() {
-        return state() != State.REBUILDING;
+        State state = state();
+        return state != State.REBUILDING && state != State.OUT_OF_SPACE;
+    }
+
+    /** Returns whether this member lacks entries because of its disk, so that clients need not wait for it. */
+    public boolean lacksSpace() {
+        return lag.isBehind();
     }
 
     public void compared() {

@@ -119,7 +119,9 @@ final class RetryingRequest<T> {
         }
         if (failure instanceof ServerException known) {
             return known.error() == ServerError.TOO_MANY_REQUESTS
-                    && (known.limit() == Limit.APPLY_LAG || known.limit() == Limit.INDEX_MEMORY);
+                    && (known.limit() == Limit.APPLY_LAG
+                            || known.limit() == Limit.INDEX_MEMORY
+                            || known.limit() == Limit.DISK_SPACE);
         }
         if (failure instanceof ChangeRefusedException change) {
             return change.reason() == ChangeRefusal.INDEX_MISMATCH || MembershipErrors.isPassing(change.reason());

@@ -200,7 +200,7 @@ public enum Setting {
             "auto-compaction-retention",
             "TIME|COUNT",
             "0",
-            "History that automatic compaction keeps: hours, a time such as 30m, or revisions. 0 disables it."),
+            "Most history to keep: hours, a time such as 30m, or revisions. 0 keeps as much as fits."),
     QUOTA_BACKEND_BYTES(
             "quota-backend-bytes", "BYTES", "0", "Store size above which the cluster rejects puts; 0 sets no quota.");
 

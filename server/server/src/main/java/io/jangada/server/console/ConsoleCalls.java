@@ -171,7 +171,7 @@ final class ConsoleCalls {
         cluster.add("others", states);
         cluster.add("events", timeline.json());
         JsonObject index = new JsonObject();
-        index.addProperty("bytes", backend.store().indexBytes());
+        index.addProperty("bytes", backend.store().liveIndexBytes());
         index.addProperty("limitBytes", quota.limitBytes());
         cluster.add("index", index);
         return cluster;

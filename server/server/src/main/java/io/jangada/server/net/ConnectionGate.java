@@ -27,10 +27,7 @@ public final class ConnectionGate {
     /** The states of a gate. */
     public enum State {
         CLOSED,
-        /** Open, but it can close again. */
-        OPEN,
-        /** This state is final. */
-        ALWAYS_OPEN
+        OPEN
     }
 
     /** The kinds of clients, by the first bytes of HTTP/2. */
@@ -56,7 +53,7 @@ public final class ConnectionGate {
 
     /** Completes the connections that wait, or asks the clients that have passed to use other members. */
     public synchronized void set(State next) {
-        if (state != next && state != State.ALWAYS_OPEN) {
+        if (state != next) {
             state = next;
             listeners.forEach(Runnable::run);
         }

@@ -60,7 +60,7 @@ public final class HttpServer implements AutoCloseable {
      */
     public static HttpServer start(
             EventLoopGroup eventLoops, List<HttpAddress> addresses, Routes routes, ClientBudget budget) {
-        return start(eventLoops, addresses, routes, budget, new ConnectionGate(ConnectionGate.State.ALWAYS_OPEN));
+        return start(eventLoops, addresses, routes, budget, new ConnectionGate(ConnectionGate.State.OPEN));
     }
 
     /** Starts to listen. Clients of HTTP/2 must pass the gate. */

@@ -42,10 +42,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         if (count < HTTP2.length) {
             return;
         }
-        Client client = gate.state() == State.ALWAYS_OPEN ? Client.DIRECT : ConnectionGate.clientOf(bytes);
+        Client client = ConnectionGate.clientOf(bytes);
         if (client == Client.DIRECT) {
             beginHttp2(context);
-        } else if (client == Client.WAITING && !followsGate) {
+        } else if (!followsGate && (client == Client.WAITING || gate.state() == State.OPEN)) {
             followsGate = true;
             connection.input().expectHttp2();
             connection.input().endTimeLimit();

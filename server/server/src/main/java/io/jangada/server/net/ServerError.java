@@ -21,6 +21,9 @@ public enum ServerError {
     REBUILDING(
             Status.Code.UNAVAILABLE,
             "etcdserver: this member has not caught up since its start. Use another member, or repeat later"),
+    BEHIND_FULL_DISK(
+            Status.Code.UNAVAILABLE,
+            "etcdserver: this member has no disk space for the latest changes. Use another member, or free space"),
     LEFT_THE_LINE(
             Status.Code.UNAVAILABLE,
             "etcdserver: another call has deleted the key of this lease during the wait. Repeat the call"),

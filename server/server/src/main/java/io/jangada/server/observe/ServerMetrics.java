@@ -66,8 +66,12 @@ record ServerMetrics(Backend backend, MetricsText text) {
                 "Heap that the index of keys uses",
                 backend.store().indexBytes());
         text.gauge(
+                "jangada_index_live_bytes",
+                "Heap of the index without the history",
+                backend.store().liveIndexBytes());
+        text.gauge(
                 "jangada_index_memory_limit_bytes",
-                "Size of the index at which puts are rejected: the smallest limit of all members",
+                "Live size of the index at which puts are rejected: the smallest limit of all members",
                 new IndexQuota(backend).limitBytes());
         text.gauge(
                 "jangada_leases",

@@ -55,7 +55,7 @@ function indexWarning() {
   const percent = indexPercent();
   if (percent < NEARLY_FULL_PERCENT) return null;
   return `The index uses ${percent} % of its memory. ${percent < 100 ? 'At 100 %, puts fail.' : 'Puts fail.'} `
-    + 'Delete keys and run "jangada compact", or raise JANGADA_MEMORY on every member.';
+    + 'Delete keys, or raise JANGADA_MEMORY on every member.';
 }
 
 // A new user must not see the data of the previous one.

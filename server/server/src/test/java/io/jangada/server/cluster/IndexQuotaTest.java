@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.OverloadedException;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.kv.BackupState;
+import io.jangada.kv.DeferredResponses;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.Bytes;
-import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
@@ -22,6 +24,7 @@ import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.Permission;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.TxnRequest;
+import io.jangada.kv.watch.Watch;
 import io.jangada.server.TestMember;
 import io.jangada.server.net.ServerError;
 import java.time.Duration;
@@ -43,6 +46,7 @@ class IndexQuotaTest {
     private static final Duration PATIENT = Duration.ofMinutes(1);
     private static final Duration HASTY = Duration.ofMillis(50);
     private static final int LIMIT = 8 << 20;
+    private static final int SMALL = 64 << 10;
 
     /** The length of a key that takes more than the share of the commands in progress. */
     private static final int LONG = LIMIT / 10;
@@ -94,15 +98,75 @@ class IndexQuotaTest {
         propose(txn(List.of(new DeleteRangeRequest(Bytes.of("0"), Bytes.of("a"), false))), PATIENT)
                 .join();
         long revision = member.store().revision();
-        propose(new CompactRequest(revision, true), PATIENT).join();
-        member.store().physicalCompaction(revision).join();
 
-        // The deleted keys stay until the next compaction, which the member proposes when it needs their memory.
-        for (int key = 0; member.store().indexBytes() < LIMIT; key++) {
+        // The deleted keys stay in memory until a compaction after the next put.
+        for (int key = 0; member.store().liveIndexBytes() < LIMIT; key++) {
             assertThat(propose(put(key, LONG), PATIENT).join()).isInstanceOf(KvResponse.Put.class);
         }
         assertThat(member.store().compactRevision()).isEqualTo(revision + 1);
         assertThat(member.store().keptDeletionBytes()).isZero();
+    }
+
+    @Test
+    void overwritesKeepTheNewerHistoryWithinTheLimit() {
+        announceLimit(SMALL);
+        for (int round = 0; round < 5_000; round++) {
+            assertThat(propose(put(round % 10, 1), PATIENT).join()).isInstanceOf(KvResponse.Put.class);
+            assertThat(member.store().indexBytes()).isLessThan(SMALL);
+            assertThat(member.store().indexBytes()).isGreaterThanOrEqualTo(Math.min(68L * round, SMALL / 3));
+        }
+    }
+
+    @Test
+    void aWriteWaitsUntilASlowWatchAndItsOwnResponseHaveReleasedTheHistory() {
+        announceLimit(SMALL);
+        KeyValueStore store = member.store();
+        try (Watch slow = store.watches().open(Bytes.of("0"), Bytes.of("a"), 2, false, () -> {});
+                BackupState backup = store.backup();
+                DeferredResponses.Hold response = store.responses().hold()) {
+            for (int round = 0; round < 1_500; round++) {
+                assertThat(propose(put(0, 1), PATIENT).join()).isInstanceOf(KvResponse.Put.class);
+            }
+            assertThat(store.indexBytes()).isLessThan(SMALL + 68);
+            assertThat(slow.poll(1).events()).isEmpty();
+            assertThat(backup.revision()).isOne();
+            KvResponse outline = new KvResponse.Put(store.revision(), null);
+            PutRequest withPrevious = new PutRequest(Bytes.of("0x"), Bytes.EMPTY, 0, true, false, false);
+            assertThat(response.complete(withPrevious, outline, bytes -> {})).isNotEqualTo(outline);
+        }
+    }
+
+    @Test
+    void aWriteWaitsForDiskSpaceOnlyWhileHistoryCanFreeSome() {
+        OverloadedException full = new OverloadedException(OverloadedException.Limit.SPACE, "the disk is nearly full");
+        member.node().failNext(full);
+        assertThatThrownBy(propose(put(1, 1), PATIENT)::join).hasRootCauseMessage(ServerError.NO_SPACE.text());
+
+        overwriteMebibytes(6);
+        member.node().failNext(full);
+        assertThat(propose(put(1, 1), PATIENT).join()).isInstanceOf(KvResponse.Put.class);
+    }
+
+    @Test
+    void aFullDiskHalvesTheHistoryByItsBytesUntilLittleIsLeft() {
+        HistoryRelief relief = new HistoryRelief(member.backend());
+        for (int small = 0; small < 100; small++) {
+            member.propose(put(1, 1));
+        }
+        overwriteMebibytes(13);
+        assertThat(relief.checkDisk(() -> 5 << 20, member.timer())).isFalse();
+        assertThat(member.store().compactRevision()).isNegative();
+
+        for (long left : new long[] {6, 3, 3}) {
+            assertThat(relief.checkDisk(() -> 1 << 20, member.timer())).isTrue();
+            assertThat(member.store().history().diskBytes() >> 20).isEqualTo(left);
+        }
+    }
+
+    private void overwriteMebibytes(int count) {
+        for (int version = 0; version < count; version++) {
+            member.propose(new PutRequest(Bytes.of("large"), Bytes.wrap(new byte[1 << 20]), 0, false, false, false));
+        }
     }
 
     /** Each request that adds to the heap, with the request that removes the addition. */

@@ -66,8 +66,7 @@ class ConnectionGateTest {
         gate.set(State.CLOSED);
         assertThat(leaves(ConnectivityState.READY, 60_000)).isTrue();
         assertThat(becomesReady(300)).isFalse();
-        gate.set(State.ALWAYS_OPEN);
-        gate.set(State.CLOSED);
+        gate.set(State.OPEN);
         assertThat(becomesReady(60_000)).isTrue();
     }
 

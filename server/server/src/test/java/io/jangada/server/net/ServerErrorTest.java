@@ -66,6 +66,10 @@ class ServerErrorTest {
                 ServerError.LEFT_THE_LINE,
                 "UNAVAILABLE etcdserver: another call has deleted the key of this lease during the wait. Repeat"
                         + " the call");
+        table.put(
+                ServerError.BEHIND_FULL_DISK,
+                "UNAVAILABLE etcdserver: this member has no disk space for the latest changes. Use another member, or"
+                        + " free space");
         table.put(ServerError.INDEX_FULL, "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded");
         table.put(
                 ServerError.RESTORING,

@@ -116,6 +116,7 @@ class MetricsEndpointTest {
                         "jangada_disk_stalled_seconds",
                         "jangada_disk_usable_bytes",
                         "jangada_index_memory_bytes",
+                        "jangada_index_live_bytes",
                         "jangada_index_memory_limit_bytes",
                         "jangada_log_first_index",
                         "jangada_log_last_index",

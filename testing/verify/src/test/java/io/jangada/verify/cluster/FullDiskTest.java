@@ -8,7 +8,10 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
+import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.etcd.rpc.StatusResponse;
+import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.net.ServerError;
 import io.jangada.verify.process.HealthProbe;
 import io.jangada.verify.process.MemberChannels;
 import io.jangada.verify.process.MetricsProbe;
@@ -142,14 +145,22 @@ final class FullDiskTest {
                 () -> {
                     // The node frees the entries that its snapshot covers.
                     disks.get(full).fillRest();
-                    return channels.state(full, CALL_LIMIT).getDisk().getLevel().equals("EXHAUSTED");
+                    return MetricsProbe.read(cluster.endpoints().get(full)).getOrDefault(level("exhausted"), 0.0) > 0;
                 },
                 cluster::logs);
         for (int i = 0; i < 20; i++) {
             assertThat(put(channels, leader)).as(cluster.logs()).isEqualTo(Status.OK);
         }
-        assertThat(put(channels, full).getDescription()).isEqualTo("etcdserver: mvcc: database space exceeded");
-        assertThat(MetricsProbe.read(cluster.endpoints().get(full))).containsEntry(level("exhausted"), 1.0);
+        // The command line passes the closed gate of the member.
+        ServerEndpoint behind = ServerEndpoint.parse(cluster.endpoints().get(full), CALL_LIMIT);
+        Waiting.until(
+                "the node takes no calls",
+                CHANGE_LIMIT,
+                () -> behind.maintenance()
+                        .status(StatusRequest.getDefaultInstance())
+                        .getErrorsList()
+                        .contains(ServerError.BEHIND_FULL_DISK.text()),
+                cluster::logs);
         requireAll(channels, leader);
         disks.get(full).free();
         awaitPut(cluster, channels, full);

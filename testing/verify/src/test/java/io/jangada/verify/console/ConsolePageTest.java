@@ -268,7 +268,7 @@ class ConsolePageTest {
                 + " url.endsWith('/cluster')"
                 + " ? Response.json({...await answer.json(), index: {bytes: 85e6, limitBytes: 1e8}}) : answer))");
         tab.awaitText("#index", "85 %");
-        assertThat(tab.text("#banner")).contains("85 %", "jangada compact", "JANGADA_MEMORY");
+        assertThat(tab.text("#banner")).contains("85 %", "Delete keys", "JANGADA_MEMORY");
         tab.picture("index");
         tab.evaluate("window.fetch = real");
     }

@@ -102,6 +102,11 @@ final class AccessClients extends ServiceClient {
         return bytes("0/" + keys);
     }
 
+    /** Returns whether these clients may have had NOSPACE raised at some moment since this time. */
+    boolean mayRaiseNoSpace(long sinceNanos) {
+        return noSpace.mayBe(true, sinceNanos);
+    }
+
     private static AlarmRequest alarm(AlarmRequest.AlarmAction action) {
         return AlarmRequest.newBuilder()
                 .setAction(action)

@@ -38,6 +38,7 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
     private final FaultPlan plan;
     private final SimRandom chance;
     private final ServerConfig config;
+    private final SmallIndexes smallIndexes;
     private final Map<NodeId, KvMember> members = new TreeMap<>();
     private final IdentityHashMap<MembershipAt, MembershipAt> described = new IdentityHashMap<>();
     private final Map<NodeId, Long> joinedNanos = new HashMap<>();
@@ -68,6 +69,7 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
                         chance.chance(0.85) ? "0" : "" + chance.between(2_000, 8_000))
                 .forEach((setting, value) -> settings.put(setting, value, "the seed"));
         this.config = ConfigReader.read(null, settings, Map.of());
+        this.smallIndexes = new SmallIndexes(this);
     }
 
     @Override
@@ -178,6 +180,10 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
 
     ServerConfig config() {
         return config;
+    }
+
+    SmallIndexes smallIndexes() {
+        return smallIndexes;
     }
 
     ChangeLog changes() {

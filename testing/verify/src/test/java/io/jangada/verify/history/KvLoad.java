@@ -24,6 +24,7 @@ final class KvLoad {
     private final long thinkNanos;
     private final KvClients clients;
     private final LockClients locks;
+    private final Overwriters overwriters;
     private final List<ServiceClient> others;
     private final List<KvWatcher> watchers = new ArrayList<>();
     /** The members that have answered a linearizable read after the last lease had ended. */
@@ -55,7 +56,8 @@ final class KvLoad {
         this.locks = new LockClients(cluster);
         AccessClients access = new AccessClients(cluster);
         StateReaders readers = new StateReaders(cluster, clients::compactRevision);
-        this.others = List.of(locks, access, readers, new OperatorClient(cluster));
+        this.overwriters = new Overwriters(cluster, access);
+        this.others = List.of(locks, access, readers, new OperatorClient(cluster), overwriters);
         cluster.whenRebuilding(member -> readers.pause(chance.pick(List.of(0.0, 0.01, 1.0)), () -> {
             readers.read(member);
             access.readAnonymously(member);
@@ -96,7 +98,9 @@ final class KvLoad {
     }
 
     private void answered(KvMember member) {
-        if (clients.isDone() && member.store().leases().ids().stream().allMatch(LockClients::owns)) {
+        if (clients.isDone()
+                && overwriters.isDone()
+                && member.store().leases().ids().stream().allMatch(LockClients::owns)) {
             if (upToDate.isEmpty()) {
                 finalRevision = member.store().revision();
             }

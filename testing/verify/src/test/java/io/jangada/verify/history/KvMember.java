@@ -75,7 +75,9 @@ final class KvMember implements SimProcess {
         threads = new SimThreads(machine.clock().nanoTime());
         int speed = bug() == PlantedBug.FAST_LEASES ? 2 : 1;
         store = KeyValueStore.open(
-                new MemoryEngine(), () -> speed * threads.ticker().nanoTime());
+                new MemoryEngine(),
+                () -> speed * threads.ticker().nanoTime(),
+                cluster.smallIndexes().memory());
         store.responses().enable();
         KvStateMachine stateMachine = new KvStateMachine(
                 machine.stateMachine(), store, () -> cluster.changes().record(store, cluster.now()));

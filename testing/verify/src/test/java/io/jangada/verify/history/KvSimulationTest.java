@@ -104,6 +104,7 @@ class KvSimulationTest {
         assertThat(events).as("events").isGreaterThan(100 * count);
         assertThat(resumes).as("resumed watches").isGreaterThan(5 * count);
         assertThat(expiredKeys).as("keys of ended leases").isGreaterThan(count);
+        assertThat(checks.get("WritesFit")).as("WritesFit").isGreaterThan(10 * count);
         for (String checker :
                 List.of("OneHolder", "NoAccessWithoutPermission", "NoStaleRefusal", "WholeState", "KeptHistory")) {
             assertThat(checks.get(checker)).as(checker).isGreaterThan(10 * count);

@@ -153,6 +153,7 @@ final class StateReaders extends ServiceClient {
         long revision = cluster.changes().revisionBefore(currentNanos);
         call(KVGrpc.getRangeMethod(), ALL.toBuilder().setRevision(revision).build(), reply -> {
             if (revision >= compactedByClients.getAsLong()
+                    && !cluster.smallIndexes().areDrawn()
                     && (keptNanos == 0 || cluster.now() < currentNanos + keptNanos)) {
                 cluster.require(!reply.says("compacted"), "KeptHistory", () -> reply + " for revision " + revision);
             }

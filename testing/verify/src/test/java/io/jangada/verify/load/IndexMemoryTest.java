@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.DeleteRangeResponse;
 import io.jangada.etcd.rpc.PutRequest;
@@ -65,7 +64,7 @@ final class IndexMemoryTest {
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void putsAreRejectedUntilKeysAreDeletedAndCompacted() throws Exception {
+    void putsAreRejectedUntilKeysAreDeleted() throws Exception {
         start(0);
         start(1);
         ChildProcess small = start(SMALL);
@@ -91,12 +90,6 @@ final class IndexMemoryTest {
                         .setRangeEnd(ByteString.copyFrom(new byte[1]))
                         .build());
         assertThat(deleted.getDeleted()).isGreaterThan(limit(0) / KEY_BYTES / 2);
-        assertThat(put(0, new byte[1]).getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        CompactionRequest compaction = CompactionRequest.newBuilder()
-                .setRevision(deleted.getHeader().getRevision())
-                .setPhysical(true)
-                .build();
-        assertThat(channels.kv(0, LIMIT).compact(compaction).hasHeader()).isTrue();
 
         awaitHealth(0, 1, SMALL);
         assertThat(put(SMALL, new byte[1])).isEqualTo(Status.OK);

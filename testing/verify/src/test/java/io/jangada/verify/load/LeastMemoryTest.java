@@ -156,26 +156,18 @@ final class LeastMemoryTest {
         await("a full index", full::isDone);
         full.join();
         await("the alarm", () -> channels.status(members.get(0), CALL_LIMIT).getErrorsList().stream()
-                .anyMatch(error -> error.contains("NOSPACE") && error.contains("jangada compact")));
+                .anyMatch(error -> error.contains("NOSPACE") && error.contains("jangada del")));
     }
 
-    /** Deletes all keys or half of them, and compacts at the revision of the deletion. */
+    /** Deletes all keys or half of them. */
     private void followAdvice(List<Integer> members) {
         DeleteRangeRequest deletion = DeleteRangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setRangeEnd(ByteString.copyFrom(random.nextInt(4) > 0 ? new byte[] {'l'} : new byte[] {'k', -128}))
                 .build();
-        long[] revision = {0};
-        await("the deletion", () -> {
-            revision[0] = channels.kv(members.get(0), CALL_LIMIT)
-                    .deleteRange(deletion)
-                    .getHeader()
-                    .getRevision();
-            return true;
-        });
-        await("the compaction", () -> command(members, "compact", Long.toString(revision[0]))
-                .output()
-                .contains("compacted"));
+        await("the deletion", () -> channels.kv(members.get(0), CALL_LIMIT)
+                .deleteRange(deletion)
+                .hasHeader());
         awaitHealth(members);
     }
 

@@ -60,6 +60,12 @@ final class ResumableScan {
         return scan instanceof ViewScan held && held.isAwaited();
     }
 
+    void releaseIfItBlocksWrites() {
+        if (scan instanceof ViewScan held && held.blocksWrites()) {
+            release();
+        }
+    }
+
     void release() {
         if (scan != null) {
             scan.close();

@@ -153,6 +153,7 @@ public final class StreamedRange {
             return;
         }
         endStall();
+        scan.releaseIfItBlocksWrites();
         reading = true;
         scanUsers.incrementAndGet();
         try {
@@ -167,12 +168,14 @@ public final class StreamedRange {
     private void beginStall(IncomingCall call) {
         if (stall == null) {
             long limitNanos = call.nanoTime() + TimeUnit.SECONDS.toNanos(UnsentResponse.pauseSeconds(bytes));
+            long awaitedNanos = call.nanoTime() + TimeUnit.SECONDS.toNanos(STALL_SECONDS);
             Runnable check = () -> {
-                if (scan.isAwaited() || call.nanoTime() - limitNanos >= 0) {
+                scan.releaseIfItBlocksWrites();
+                if ((scan.isAwaited() && call.nanoTime() - awaitedNanos >= 0) || call.nanoTime() - limitNanos >= 0) {
                     scan.release();
                 }
             };
-            stall = call.eventLoop().scheduleWithFixedDelay(check, STALL_SECONDS, 1, TimeUnit.SECONDS);
+            stall = call.eventLoop().scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
         }
     }
 

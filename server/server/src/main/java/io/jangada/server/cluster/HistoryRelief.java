@@ -1,0 +1,125 @@
+package io.jangada.server.cluster;
+
+import io.jangada.api.StorageSpace;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.StoreHistory;
+import io.jangada.kv.model.CompactRequest;
+import io.jangada.kv.model.KvResponse;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts the older half of the history before it fills the index or the disk, whatever the retention.
+ *
+ * <p>History may take three quarters of the space that the live data leaves. The last quarter takes the writes until
+ * the compaction has freed its space. Each member applies this rule, because only it knows its disk. Members that
+ * compact at the same time choose about the same revision.
+ */
+public final class HistoryRelief {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryRelief.class);
+
+    private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    /** The history may be this many times as large as the free space. */
+    private static final int HISTORY_PER_FREE = 3;
+
+    private final LocalMember member;
+    private final KeyValueStore store;
+    private final StoreHistory history;
+    private final AtomicBoolean compacting = new AtomicBoolean();
+
+    /** The time until which the store frees disk space at any cost. Only for the thread of the regular check. */
+    private long reclaimUntilNanos;
+
+    HistoryRelief(LocalMember member) {
+        this.member = member;
+        this.store = member.store();
+        this.history = store.history();
+        this.reclaimUntilNanos = member.requests().clock().nanoTime();
+    }
+
+    /**
+     * Starts the regular checks on the timer's thread. Call this when the store is up to date.
+     *
+     * @param reclaims gets whether the disk space of compacted data is needed at once
+     */
+    public static void begin(LocalMember member, ScheduledExecutorService timer, Consumer<Boolean> reclaims) {
+        HistoryRelief relief = new HistoryRelief(member);
+        KeyValueStore store = member.store();
+        IndexQuota quota = new IndexQuota(member);
+        RegularCheck.begin(timer, PAUSE, "make room for writes", () -> {
+            relief.checkIndex(quota.limitBytes(), store.indexBytes() + store.keptDeletionBytes(), timer);
+            reclaims.accept(relief.checkDisk(relief::freeDiskBytes, timer));
+        });
+    }
+
+    /** Compacts if the history leaves too little of this limit. Thread-safe. */
+    void checkIndex(long limitBytes, long usedBytes, ScheduledExecutorService timer) {
+        long free = limitBytes - usedBytes;
+        // If the live data is at the limit, no compaction would admit a write.
+        if (free < limitBytes / (HISTORY_PER_FREE + 1)
+                && free * HISTORY_PER_FREE < history.indexBytes()
+                && store.liveIndexBytes() < limitBytes) {
+            compact(history::middleOfIndex, "the memory of the index", timer);
+        }
+    }
+
+    /** Frees memory for a write that waits. Returns false if no history is left to remove. Thread-safe. */
+    boolean freesIndex(ScheduledExecutorService timer) {
+        boolean removable = history.isRemoving() || (canCompact() && history.indexBytes() > 0);
+        if (removable) {
+            compact(history::middleOfIndex, "the memory of the index", timer);
+            history.hurry();
+        }
+        return removable;
+    }
+
+    /** Compacts if the history leaves too little disk space. Returns whether its space is needed at once. */
+    boolean checkDisk(LongSupplier freeBytes, ScheduledExecutorService timer) {
+        long nowNanos = member.requests().clock().nanoTime();
+        long bytes = history.mayFreeDiskSpace() ? history.diskBytes() : 0;
+        if (bytes >= StoreHistory.LEAST_DISK_BYTES && freeBytes.getAsLong() < bytes / HISTORY_PER_FREE) {
+            reclaimUntilNanos = nowNanos + StoreHistory.RECLAIM_NANOS;
+            compact(history::middleOfDisk, "the disk", timer);
+            history.hurry();
+        }
+        return nowNanos - reclaimUntilNanos < 0;
+    }
+
+    /** Returns the space above that with which the node accepts commands again. */
+    private long freeDiskBytes() {
+        StorageSpace space = member.node().status().disk().space();
+        // The node also counts its spare log files. If only the separate disk of the log is full, no compaction helps.
+        return Math.max(space.usableBytes(), history.usableDiskBytes()) - space.reserveBytes() / 4 * 5;
+    }
+
+    private boolean canCompact() {
+        return store.compactRevision() < store.revision();
+    }
+
+    private void compact(LongSupplier middle, String full, ScheduledExecutorService timer) {
+        // The sizes are exact only after the previous compaction has removed its versions.
+        if (compacting.get() || history.isRemoving() || !canCompact()) {
+            return;
+        }
+        long revision = middle.getAsLong();
+        if (compacting.compareAndSet(false, true)) {
+            byte[] command = KvCommands.encode(store.auth().ofServer(new CompactRequest(revision, false)));
+            member.requests()
+                    .proposeUrgently(command, member.requests().deadlineAfter(LIMIT), timer)
+                    .whenComplete((response, failure) -> {
+                        compacting.set(false);
+                        if (response instanceof KvResponse.Compact) {
+                            LOG.info("compacted the revisions before {}, because the history fills {}", revision, full);
+                        }
+                    });
+        }
+    }
+}
