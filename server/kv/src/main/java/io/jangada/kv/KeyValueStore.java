@@ -72,6 +72,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     private final LeaseTimes leases;
     private final Watches watches;
     private final SmallTables tables = new SmallTables();
+    private final StoreHistory history;
     private final StoreWriter writer;
 
     private KeyValueStore(Engine engine, StoreThreads threads, LongSupplier nanoClock, IndexMemory memory) {
@@ -87,7 +88,8 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
                 generations::tryAcquire,
                 threads.watches(),
                 () -> tables.restore().epochRevision());
-        this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads);
+        this.history = new StoreHistory(generations, nanoClock);
+        this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads, history);
     }
 
     /**
@@ -103,6 +105,11 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     /** Opens the store as {@link #open(Engine)} does, with another source of nanoseconds for the times of leases. */
     public static KeyValueStore open(Engine engine, LongSupplier nanoClock) {
         return open(engine, StoreThreads.none(), nanoClock);
+    }
+
+    /** Opens the store as {@link #open(Engine, LongSupplier)} does, for another heap than that of this process. */
+    public static KeyValueStore open(Engine engine, LongSupplier nanoClock, IndexMemory memory) {
+        return open(engine, StoreThreads.none(), nanoClock, memory);
     }
 
     /**
@@ -205,10 +212,12 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     /**
      * Returns the state that readers see now, for a backup. It contains every command whose result has been returned to
      * a caller. Its stream has the same format as that of {@link #snapshot}. Thread-safe. Until the backup is closed,
-     * the disk keeps versions that are replaced meanwhile, and {@link #close} waits.
+     * the disk keeps versions that are replaced meanwhile, and {@link #close} waits. Compactions continue.
      */
     public BackupState backup() {
-        return new BackupState(generations.acquire());
+        try (View view = generations.acquire()) {
+            return new BackupState(view);
+        }
     }
 
     /**
@@ -439,6 +448,21 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      */
     public long indexBytes() {
         return writer.indexBytes();
+    }
+
+    /** Returns the part of {@link #indexBytes} that is not history, so that no compaction frees it. Thread-safe. */
+    public long liveIndexBytes() {
+        return writer.liveIndexBytes();
+    }
+
+    /** Returns the shares of the heap for this store. */
+    public IndexMemory memory() {
+        return generations.memory();
+    }
+
+    /** Returns the measures of the history. */
+    public StoreHistory history() {
+        return history;
     }
 
     /**

@@ -8,6 +8,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.kv.mvcc.View.IndexReleasedException;
@@ -16,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
@@ -97,6 +99,34 @@ class SmallHeapTest {
         }
     }
 
+    @Test
+    void aBackupKeepsItsStateButNoMemoryOfTheIndex() throws IOException {
+        try (KeyValueStore store = KeyValueStore.inMemory();
+                KeyValueStore restored = KeyValueStore.inMemory()) {
+            fill(store, 3);
+            WeakReference<byte[]> key = new WeakReference<>(
+                    store.range(Requests.range("k", "l")).kvs().get(0).key().array());
+            for (int version = 0; version < 1_000; version++) {
+                apply(store, Requests.put("a", "value " + version));
+            }
+            long hash = store.stateHash();
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            try (BackupState backup = store.backup()) {
+                apply(store, Requests.delete("k", "l"));
+                apply(store, Requests.put("a", ""));
+                apply(store, new CompactRequest(store.revision(), false));
+                apply(store, Requests.put("a", ""));
+                assertThat(store.indexBytes()).isLessThan(2 * IndexMemory.ofKey(1));
+                assertThat(backup.heapBytes()).isLessThan(5_000);
+                System.gc();
+                assertThat(key.get() == null).isTrue();
+                backup.writeTo(out);
+            }
+            restored.restore(1, 1, new ByteArrayInputStream(out.toByteArray()));
+            assertThat(restored.stateHash()).isEqualTo(hash);
+        }
+    }
+
     private static void compact(KeyValueStore store) {
         apply(store, new CompactRequest(store.revision(), false));
         store.physicalCompaction(store.revision()).join();
@@ -140,6 +170,21 @@ class SmallHeapTest {
             }
             restore.get();
             assertThat(store.keyCount()).isEqualTo(45);
+        }
+    }
+
+    @Test
+    void theHoldOfALaterCommandDoesNotStopAFullStore() {
+        try (KeyValueStore store = open(new MemoryEngine());
+                DeferredResponses.Hold hold = store.responses().hold()) {
+            fill(store, 40);
+            apply(store, Requests.delete("k", "l"));
+            fill(store, 1);
+            apply(store, new CompactRequest(store.revision(), false));
+            fill(store, 39);
+            KvResponse.Range outline = new KvResponse.Range(store.revision(), List.of(), false, 0);
+            assertThat(hold.complete(Requests.range("k", "l"), outline, bytes -> {}))
+                    .isEqualTo(store.range(Requests.range("k", "l")));
         }
     }
 

@@ -87,11 +87,10 @@ public final class ClientPort implements AutoCloseable {
                 ServerActivity.begin(backend, services.limits().counts(), expiries(tls, peerTls));
         WebConsole console = consoles.apply(activity);
         ClientRoutes routes = new ClientRoutes(backend, services, activity, console, urls.jsonApi());
-        // An isolated member stays closed too: a client would send it calls that its other members can serve.
-        ConnectionGate gate = new ConnectionGate(backend.rebuild().state() == Rebuild.State.CURRENT);
+        ConnectionGate gate = new ConnectionGate(gateFor(backend.rebuild().state()));
         Calls calls = new Calls(services, streams, activity, console);
         ClientPort port = listen(urls, tls, routes, backend.budget(), gate, calls);
-        backend.rebuild().whenCurrent(gate::open);
+        backend.rebuild().follow(port.timer(), state -> gate.set(gateFor(state)));
         usage.begin(port.timer());
         if (console != null) {
             console.record(port.timer());
@@ -99,9 +98,14 @@ public final class ClientPort implements AutoCloseable {
         return port;
     }
 
+    /** An isolated member stays closed too: a client would send it calls that its other members can serve. */
+    private static ConnectionGate.State gateFor(Rebuild.State store) {
+        return store == Rebuild.State.CURRENT ? ConnectionGate.State.OPEN : ConnectionGate.State.CLOSED;
+    }
+
     /** Listens as {@link #open} does, but with a closed gate. Calls that pass it are rejected with this error. */
     static ClientPort openUnavailable(ServerError reason, ClientListeners urls, TlsSettings tlsSettings) {
-        ConnectionGate gate = new ConnectionGate(false);
+        ConnectionGate gate = new ConnectionGate(ConnectionGate.State.CLOSED);
         return listen(
                 urls,
                 tlsFor(urls, tlsSettings),

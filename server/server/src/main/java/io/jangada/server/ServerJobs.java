@@ -9,6 +9,7 @@ import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DiskSpaceReclaimer;
 import io.jangada.server.cluster.DivergenceCheck;
+import io.jangada.server.cluster.HistoryRelief;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.LeaseExpiry;
 import io.jangada.server.cluster.MemberAddress;
@@ -44,7 +45,7 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
                 List.of(config.advertisePeerUrl()),
                 clientUrls,
                 MemberAddress.OWN_LEVEL,
-                IndexQuota.announcement(),
+                IndexQuota.announcement(backend.store()),
                 shared.withCurrentFiles(config).text());
         Supplier<HistoryLimit> history = () -> view.settings().history(view.self(), config.history());
         DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(backend.node(), backend.store());
@@ -52,12 +53,14 @@ public record ServerJobs(Backend backend, ServerConfig config, Supplier<Schedule
         RestoreUpkeep.begin(backend, timers.get());
         new AutoCompaction(backend.node(), backend.store(), requests, timers.get(), history).begin();
         new TokenUpkeep(backend.access(), requests, timers.get()).begin();
+        backend.damage().repeatSnapshots(backend.node(), timers.get());
         backend.rebuild().begin(timers.get()).thenRun(() -> {
             new DivergenceCheck(backend, timers.get(), backend.readPool().wholeStore())
                     .begin()
                     .thenRun(backend.rebuild()::compared);
             ready.run();
             new AlarmUpkeep(backend, timers.get(), reclaimer::setQuotaExceeded, endStreams).begin();
+            HistoryRelief.begin(backend, timers.get(), reclaimer::setHistoryFillsDisk);
             new MemberAnnouncement(backend, timers.get(), address, new MovedMembers(config)).begin();
         });
     }

@@ -22,7 +22,7 @@ import java.util.function.Function;
 public final class EndpointLoop {
     /** These rejections precede any effect, so each request can go to the next endpoint. */
     private static final Set<String> WRONG_SERVER =
-            Set.of(ServerError.REBUILDING.text(), ServerError.NOT_FOR_LEARNERS.text(), ServerError.NOT_LEADER.text());
+            Set.of(ServerError.REBUILDING.text(), ServerError.BEHIND_FULL_DISK.text(), ServerError.NOT_FOR_LEARNERS.text(), ServerError.NOT_LEADER.text());
 
     private final List<ServerEndpoint> endpoints;
     private int current;

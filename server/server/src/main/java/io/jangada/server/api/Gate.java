@@ -128,7 +128,10 @@ final class Gate {
     private @Nullable Status rebuild(IncomingCall call, MethodDescriptor<?, ?> method, @Nullable Object request) {
         boolean needsNoStore = (request instanceof StatusRequest || request instanceof StateRequest)
                 && credentials(call, method, request) == null;
-        return needsNoStore || backend.rebuild().mayAnswer() ? null : ServerError.REBUILDING.status();
+        if (needsNoStore || backend.rebuild().mayAnswer()) {
+            return null;
+        }
+        return (backend.rebuild().lacksSpace() ? ServerError.BEHIND_FULL_DISK : ServerError.REBUILDING).status();
     }
 
     private @Nullable Status credentials(IncomingCall call, MethodDescriptor<?, ?> method, @Nullable Object request) {

@@ -1,5 +1,6 @@
 package io.jangada.server.cluster;
 
+import java.util.function.Consumer;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
@@ -28,13 +29,16 @@ public final class Rebuild {
         REBUILDING,
         /** Has the data of its last run, but no leader. Answers serializable reads of direct clients. */
         ISOLATED,
-        /** Has been up to date since the start. This state is final. */
-        CURRENT
+        /** Has been up to date since the start. */
+        CURRENT,
+        /** Has been up to date, but its disk has no space for the later entries. Answers no client. */
+        OUT_OF_SPACE
     }
 
     private final RaftNode<?> node;
     private final ClusterRequests<?> requests;
 
+    private final FullDiskLag lag;
     private final LongConsumer saveIndex;
     private final long isolatedAtNanos;
     private final CompletableFuture<State> current = new CompletableFuture<>();
@@ -57,6 +61,7 @@ public final class Rebuild {
         this.requests = requests;
         this.neededIndex = neededIndex;
         this.saveIndex = saveIndex;
+        this.lag = new FullDiskLag(node, requests, Duration.ofNanos(timing.electionTimeoutMaxNanos()));
         this.ownIndex = node.status().raft().lastIndex();
         this.isolatedAtNanos = requests.deadlineAfter(Duration.ofNanos(2 * timing.electionTimeoutMaxNanos()));
     }
@@ -113,7 +118,7 @@ public final class Rebuild {
 
     public State state() {
         if (current.isDone()) {
-            return State.CURRENT;
+            return lag.isBehind() ? State.OUT_OF_SPACE : State.CURRENT;
         }
         NodeStatus status = node.status();
         RaftStatus raft = status.raft();
@@ -125,13 +130,23 @@ public final class Rebuild {
         return hasData && isolated ? State.ISOLATED : State.REBUILDING;
     }
 
-    /** Runs the action as soon as the store is {@link State#CURRENT}. */
-    public void whenCurrent(Runnable action) {
-        current.thenRun(action);
+    /** Passes the state to the listener repeatedly, and {@link State#CURRENT} at once. Calls can overlap. */
+    public void follow(ScheduledExecutorService timer, Consumer<State> listener) {
+        RegularCheck.begin(timer, Duration.ofMillis(CHECK_MILLIS), "check whether this member may answer", () -> {
+            lag.check(timer);
+            listener.accept(state());
+        });
+        current.thenAccept(listener);
     }
 
     public boolean mayAnswer() {
-        return state() != State.REBUILDING;
+        State state = state();
+        return state != State.REBUILDING && state != State.OUT_OF_SPACE;
+    }
+
+    /** Returns whether this member lacks entries because of its disk, so that clients need not wait for it. */
+    public boolean lacksSpace() {
+        return lag.isBehind();
     }
 
     public void compared() {

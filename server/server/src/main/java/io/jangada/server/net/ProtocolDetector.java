@@ -1,6 +1,7 @@
 package io.jangada.server.net;
 
 import io.jangada.server.net.ConnectionGate.Client;
+import io.jangada.server.net.ConnectionGate.State;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -41,14 +42,23 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         if (count < HTTP2.length) {
             return;
         }
-        Client client = gate.isOpen() ? Client.DIRECT : ConnectionGate.clientOf(bytes);
+        Client client = ConnectionGate.clientOf(bytes);
         if (client == Client.DIRECT) {
             beginHttp2(context);
-        } else if (client == Client.WAITING && !followsGate) {
+        } else if (!followsGate && (client == Client.WAITING || gate.state() == State.OPEN)) {
             followsGate = true;
             connection.input().expectHttp2();
             connection.input().endTimeLimit();
-            gate.whenOpen(context.channel(), () -> beginHttp2(context));
+            gate.onChange(context.channel(), () -> followGate(context));
+            followGate(context);
+        }
+    }
+
+    private void followGate(ChannelHandlerContext context) {
+        if (gate.state() != State.CLOSED) {
+            beginHttp2(context);
+        } else if (session != null) {
+            session.drain();
         }
     }
 
