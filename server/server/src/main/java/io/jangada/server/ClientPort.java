@@ -1,5 +1,9 @@
 package io.jangada.server;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.server.config.ServerConfig;
+import java.util.function.Consumer;
 import io.jangada.server.api.ApiServices;
 import io.jangada.server.api.KeyUsage;
 import io.jangada.server.api.call.Backend;
@@ -56,6 +60,8 @@ public final class ClientPort implements AutoCloseable {
     private record Calls(
             GrpcServices services,
             OpenStreams streams,
+            KeyUsage usage,
+            ConnectionGate gate,
             ServerActivity activity,
             @Nullable WebConsole console) {}
 
@@ -88,14 +94,15 @@ public final class ClientPort implements AutoCloseable {
         WebConsole console = consoles.apply(activity);
         ClientRoutes routes = new ClientRoutes(backend, services, activity, console, urls.jsonApi());
         ConnectionGate gate = new ConnectionGate(gateFor(backend.rebuild().state()));
-        Calls calls = new Calls(services, streams, activity, console);
-        ClientPort port = listen(urls, tls, routes, backend.budget(), gate, calls);
-        backend.rebuild().follow(port.timer(), state -> gate.set(gateFor(state)));
-        usage.begin(port.timer());
-        if (console != null) {
-            console.record(port.timer());
-        }
-        return port;
+        Calls calls = new Calls(services, streams, usage, gate, activity, console);
+        return listen(urls, tls, routes, backend.budget(), gate, calls);
+    }
+
+    /** Returns the jobs of a port that accepts calls. They end with this port. */
+    ServerJobs jobs(Backend backend, ServerConfig config) {
+        Calls open = requireNonNull(calls);
+        Consumer<Rebuild.State> gate = state -> open.gate().set(gateFor(state));
+        return new ServerJobs(backend, config, this::timer, open.usage(), open.console(), gate, open.streams()::endCurrent);
     }
 
     /** An isolated member stays closed too: a client would send it calls that its other members can serve. */
@@ -187,13 +194,6 @@ public final class ClientPort implements AutoCloseable {
     /** Returns a timer that works until this port is closed. */
     ScheduledExecutorService timer() {
         return eventLoops.next();
-    }
-
-    /** Ends all watches and other long calls. Their clients can continue with another member. */
-    void endStreams() {
-        if (calls != null) {
-            calls.streams().endCurrent();
-        }
     }
 
     /** Rejects new calls, gives those in progress two seconds to end, and closes all connections. */

@@ -2,6 +2,7 @@ package io.jangada.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.server.cluster.Writes;
 import io.jangada.api.internal.ReleaseGate;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
@@ -20,7 +21,6 @@ import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
-import io.jangada.server.cluster.RemovalWatch;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
@@ -216,8 +216,7 @@ public final class JangadaServer implements AutoCloseable {
                 .map(url -> url.port() == 0 ? new HttpUrl(url.secure(), url.host(), port.number()) : url)
                 .toList();
         LOG.info("listening for clients on {}; client URLs in member lists: {}", config.listenClientUrls(), clientUrls);
-        new RemovalWatch(backend.node(), finalStop::removed, port.timer()).begin();
-        new ServerJobs(backend, config, port::timer).begin(clientUrls, port::endStreams, () -> {
+        port.jobs(backend, config).begin(clientUrls, finalStop::removed, () -> {
             LOG.info("ready to serve client requests");
             if (!served.getAndSet(true)) {
                 events.serving();
@@ -248,7 +247,7 @@ public final class JangadaServer implements AutoCloseable {
             // The tokens and logins of the closed parts are still charged to the previous budget.
             budget = ClientBudget.ofThisMachine();
             Backend backend = backend(startNode());
-            new RemovalWatch(backend.node(), finalStop::removed, port.timer()).begin();
+            ServerJobs.beginInRepair(backend.node(), finalStop::removed, port.timer());
             return backend;
         } finally {
             opened(CLIENT_PORT, port);
@@ -317,7 +316,7 @@ public final class JangadaServer implements AutoCloseable {
                 clusterView,
                 new Rebuild(node, requests, config.timing(), data.neededIndex(), data::saveNeededIndex),
                 DamageWatch.begin(node, store),
-                requests,
+                new Writes(node, store, clusterView, requests, config.limits().maxRequestBytes()),
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
                 new AccessControl(store, tokens(config, budget), config.security().clients().identifiesUsers(), (ReleaseGate) node),

@@ -1,5 +1,6 @@
 package io.jangada.server;
 
+import io.jangada.server.cluster.Writes;
 import java.util.concurrent.CompletableFuture;
 import io.jangada.api.ClusterId;
 import io.jangada.api.spi.Clock;
@@ -49,14 +50,15 @@ public final class TestMember implements AutoCloseable {
         Duration second = Duration.ofSeconds(1);
         ClientBudget budget = ClientBudget.ofThisMachine();
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 100, Clock.SYSTEM);
+        ClusterView view = new ClusterView(
+                        new ClusterId(5), members[0], () -> node.status().raft().membership());
         backend = new Backend(
                 node,
                 store,
-                new ClusterView(
-                        new ClusterId(5), members[0], () -> node.status().raft().membership()),
+                view,
                 new Rebuild(node, requests, Timing.DEFAULT, 0, index -> {}),
                 new DamageWatch(),
-                requests,
+                new Writes(node, store, view, requests, 1_000_000),
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 new ReadPool(1, 1),
                 new AccessControl(
@@ -81,6 +83,12 @@ public final class TestMember implements AutoCloseable {
                 null,
                 Map.of());
         backend.rebuild().caughtUp(0);
+    }
+
+    /** Returns the entry for commands of a node that is not part of a {@code TestMember}. */
+    public static Writes writesOf(FakeNode<KvResponse> node, KeyValueStore store, Clock clock) {
+        ClusterView view = new ClusterView(new ClusterId(5), node.status().raft().self(), () -> node.status().raft().membership());
+        return new Writes(node, store, view, new ClusterRequests<>(node, new LeaderWatch(node), 100, clock), 1_000_000);
     }
 
     /** Sets the voters of the cluster; its identity is 0 if there may be older members. */

@@ -83,7 +83,7 @@ public final class AdminClient {
 
     /** Ends the wait for the holders of leases from before a restore or recovery. */
     public EndLeaseWaitResponse endLeaseWait() {
-        return call(stub -> stub.endLeaseWait(EndLeaseWaitRequest.getDefaultInstance()), ". Repeat the command.");
+        return call(stub -> stub.endLeaseWait(EndLeaseWaitRequest.getDefaultInstance()), Retry.never(". Repeat the command."));
     }
 
     /** Changes the membership. */

@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import io.jangada.server.cluster.Writes.Kind;
 import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
 import io.jangada.etcd.admin.LogoutRequest;
@@ -39,9 +40,7 @@ import io.jangada.etcd.admin.TransferResponse;
 import io.jangada.etcd.admin.UsageRequest;
 import io.jangada.etcd.admin.UsageResponse;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.UsageQuery;
-import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.RestoreState;
 import io.jangada.server.api.call.Backend;
@@ -49,9 +48,7 @@ import io.jangada.server.api.call.StoreReads;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.auth.AccessControl;
-import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
-import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberChanges;
@@ -90,8 +87,6 @@ final class AdminService {
     private final StoreReads reads;
     private final KeyUsage usage;
     private final KeyValueStore store;
-    private final IndexQuota quota;
-    private final ClusterRequests<KvResponse> requests;
     private final @Nullable ArchiveThreads archive;
     private final Map<Setting, Settings.Given> settings;
 
@@ -107,8 +102,6 @@ final class AdminService {
         this.store = backend.store();
         this.archive = backend.archive();
         this.settings = backend.settings();
-        this.requests = backend.requests();
-        this.quota = new IndexQuota(backend);
         this.reads = new StoreReads(backend.readPool());
     }
 
@@ -116,6 +109,8 @@ final class AdminService {
         return new ServiceMethods(backend, AdminGrpc.getServiceDescriptor())
                 .waiting(AdminGrpc.getStateMethod(), "state", this::state)
                 .unary(AdminGrpc.getFullBackupMethod(), "full backup", this::fullBackup)
+                .unary(AdminGrpc.getEndLeaseWaitMethod(), "end of the wait", this::endLeaseWait)
+                .unary(AdminGrpc.getLogoutMethod(), "logout", this::logout)
                 .unary(AdminGrpc.getUsageMethod(), "usage", this::usage)
                 .unary(AdminGrpc.getChangeMethod(), "membership change", this::change)
                 .unary(AdminGrpc.getTransferMethod(), "transfer", this::transfer)
@@ -160,7 +155,7 @@ final class AdminService {
                 .setDisk(describe(status.disk()))
                 .setVersion(ProductVersion.CURRENT.number())
                 .setIndexBytes(store.indexBytes())
-                .setIndexLimitBytes(quota.limitBytes())
+                .setIndexLimitBytes(backend.writes().quota().limitBytes())
                 .addAllDifferentSettings(clusterView.settings().differences())
                 .build();
     }
@@ -176,7 +171,6 @@ final class AdminService {
                         .build());
     }
 
-    @Override
     void fullBackup(FullBackupRequest request, UnaryCall<FullBackupResponse> call) {
         call.asRoot(() -> {
             NodeId keeper =
@@ -204,9 +198,9 @@ final class AdminService {
                 call.reply(EndLeaseWaitResponse::getDefaultInstance);
                 return;
             }
-            byte[] command = KvCommands.encode(new RecoveryRequest.EndWait(state.epochIndex()));
+            RecoveryRequest end = new RecoveryRequest.EndWait(state.epochIndex());
             call.replyAfter(
-                    requests.propose(command, call.deadlineNanos(), call.eventLoop()),
+                    backend.writes().submit(end, Kind.OWN, call.deadlineNanos(), call.eventLoop()),
                     done -> EndLeaseWaitResponse.newBuilder().setEnded(true).build());
         });
     }

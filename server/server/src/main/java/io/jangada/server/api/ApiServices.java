@@ -85,12 +85,12 @@ public final class ApiServices implements GrpcServices.Source {
 
     /** Returns the report for a member at which {@code jangada status} asks. */
     private byte[] report() {
-        StatusResponse status = new MaintenanceService(backend, headers, commands, calls).status();
+        StatusResponse status = new MaintenanceService(backend, headers, commands).status();
         List<String> errors =
                 status.getErrorsList().stream().limit(MAX_REPORTED_ERRORS).toList();
         return MemberReport.newBuilder()
                 .setStatus(status.toBuilder().clearErrors().addAllErrors(errors))
-                .setState(new AdminService(backend, headers, calls, usage).state())
+                .setState(new AdminService(backend, headers, commands, usage).state())
                 .build()
                 .toByteArray();
     }

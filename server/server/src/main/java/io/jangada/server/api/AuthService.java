@@ -83,7 +83,7 @@ final class AuthService {
         this.passwords =
                 new Passwords(backend.readPool().dedicated(), backend.requests().clock()::nanoTime, backend.budget());
         this.logins = new Logins(access, passwords);
-        this.upgrade = new AuthUpgrade(access, backend.requests());
+        this.upgrade = new AuthUpgrade(access, backend.writes());
         this.upgradeNanos = backend.timing().electionTimeoutMinNanos() / 2;
         this.watch = backend.watch();
         this.headers = headers;

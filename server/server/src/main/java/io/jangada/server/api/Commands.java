@@ -1,29 +1,22 @@
 package io.jangada.server.api;
 
+import io.jangada.server.cluster.Writes.Kind;
+import io.jangada.server.cluster.Writes;
 import io.jangada.core.config.Timing;
 import io.jangada.kv.DeferredResponses;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.RequestRules;
-import io.jangada.kv.TxnRequests;
-import io.jangada.kv.model.Compare;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
-import io.jangada.kv.model.PutRequest;
-import io.jangada.kv.model.TxnRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
-import io.jangada.server.cluster.ActiveAlarms;
 import io.jangada.server.cluster.ClusterRequests;
-import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.measure.CallStage;
-import io.jangada.server.net.ServerError;
-import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,10 +27,8 @@ final class Commands {
     private final KeyValueStore store;
     private final AccessControl access;
     private final ClusterRequests<KvResponse> requests;
-    private final IndexQuota quota;
-    private final ActiveAlarms alarms;
+    private final Writes writes;
     private final Duration timeout;
-    private final int maxRequestBytes;
     private final long minTtlSeconds;
     private final LeaseRenewals renewals;
 
@@ -45,14 +36,12 @@ final class Commands {
         this.store = backend.store();
         this.access = backend.access();
         this.requests = backend.requests();
-        this.quota = new IndexQuota(backend);
-        this.alarms = backend.alarms();
+        this.writes = backend.writes();
         this.timeout = backend.limits().requestTimeout();
-        this.maxRequestBytes = backend.limits().maxRequestBytes();
         this.minTtlSeconds = minTtlSeconds(backend.timing());
         // etcd ends the renewals of a client that requires a leader only after three election timeouts without one.
         long renewalNanos = Math.max(timeout.toNanos(), 3 * backend.timing().electionTimeoutMinNanos());
-        this.renewals = new LeaseRenewals(requests, Duration.ofNanos(renewalNanos));
+        this.renewals = new LeaseRenewals(writes, Duration.ofNanos(renewalNanos));
     }
 
     /** Returns 1.5 times the longest election timeout, as in etcd, so that leases outlast an election. */
@@ -104,39 +93,9 @@ final class Commands {
                 .whenComplete((response, failure) -> hold.close());
     }
 
-    /**
-     * Proposes an authorized request. The result may be a rejection of the store, and lacks the data that
-     * {@link DeferredResponses} reads later.
-     *
-     * <p>The future fails if the command is too large, or needs space while the quota is exceeded. The quota is checked
-     * here and not when the command is applied, so it never makes the states of two members differ.
-     */
+    /** Proposes an authorized request. The result lacks the data that {@link DeferredResponses} reads later. */
     CompletableFuture<KvResponse> submit(KvRequest request, long deadlineNanos, ScheduledExecutorService timer) {
-        if (alarms.isAnyRaised() && TxnRequests.puts(request.content()) && alarms.isQuotaExceeded()) {
-            ServerError error = alarms.isIndexFull() ? ServerError.INDEX_FULL : ServerError.NO_SPACE;
-            return CompletableFuture.failedFuture(new ServerException(error));
-        }
-        byte[] command = KvCommands.encode(request);
-        if (command.length > maxRequestBytes && !isGuardedPutThatFits(request.content())) {
-            return CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE));
-        }
-        return quota.propose(request, command, deadlineNanos, timer);
-    }
-
-    /** One condition on the key of a put does not count, so that each value can be written back atomically. */
-    private boolean isGuardedPutThatFits(KvRequest request) {
-        if (request instanceof TxnRequest txn
-                && txn.compare().size() == 1
-                && txn.success().size() == 1
-                && txn.failure().isEmpty()
-                && txn.success().get(0) instanceof PutRequest put) {
-            Compare guard = txn.compare().get(0);
-            return guard.key().equals(put.key())
-                    && guard.rangeEnd().isEmpty()
-                    && guard.value().isEmpty()
-                    && KvCommands.encode(put).length <= maxRequestBytes;
-        }
-        return false;
+        return writes.submit(request, Kind.OF_CLIENT, deadlineNanos, timer);
     }
 
     /** Returns the response, or throws {@link KvException} if the store has rejected the request. */

@@ -138,7 +138,7 @@ final class Gate {
         return access.errorFor(method.getFullMethodName(), String.valueOf(method.getServiceName()));
     }
 
-    /** A member with the alarm CORRUPT serves no keys, as in etcd. {@link Commands} handles the alarm NOSPACE. */
+    /** A member with the alarm CORRUPT serves no keys, as in etcd. {@code Writes} handles the alarm NOSPACE. */
     private @Nullable Status corruption(IncomingCall call, MethodDescriptor<?, ?> method, @Nullable Object request) {
         boolean rejected = alarms.isAnyRaised()
                 && (SERVICES_WITH_KEYS.contains(method.getServiceName()) || request instanceof SnapshotRequest)

@@ -5,17 +5,16 @@ import io.jangada.kv.StoreUsage;
 import io.jangada.kv.UsageQuery;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.auth.Caller;
-import io.jangada.server.cluster.RegularCheck;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.ScheduledExecutorService;
 
 /** Measures the keys of this member by prefix. It needs no leader. Thread-safe. */
 public final class KeyUsage {
-    private static final Duration SAMPLE_PAUSE = Duration.ofSeconds(2);
+    /** The time between two calls of {@link #sample}. */
+    public static final Duration SAMPLE_PAUSE = Duration.ofSeconds(2);
     /** The samples of a minute. */
     private static final int MAX_SAMPLES = 31;
 
@@ -40,14 +39,8 @@ public final class KeyUsage {
         this.clock = backend.requests().clock();
     }
 
-    /** Records the revisions of the last minute on the timer's thread. */
-    public void begin(ScheduledExecutorService timer) {
-        sample();
-        RegularCheck.begin(timer, SAMPLE_PAUSE, "record the revision", this::sample);
-    }
-
     /** Records the revision if it is current. After an outdated one, older writes would count as recent. */
-    synchronized void sample() {
+    public synchronized void sample() {
         if (!samples.isEmpty()) {
             if (backend.watch().leaderKnown()) {
                 addSample();

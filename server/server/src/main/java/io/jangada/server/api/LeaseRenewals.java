@@ -1,9 +1,9 @@
 package io.jangada.server.api;
 
-import io.jangada.kv.KvCommands;
+import io.jangada.server.cluster.Writes.Kind;
+import io.jangada.server.cluster.Writes;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseRenewRequest;
-import io.jangada.server.cluster.ClusterRequests;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -36,7 +36,7 @@ final class LeaseRenewals {
 
     private static final long REPEAT_MILLIS = 500;
 
-    private final ClusterRequests<KvResponse> requests;
+    private final Writes writes;
     private final Duration timeout;
 
     /** The renewals of the next commands, by the ID of their lease. */
@@ -45,8 +45,8 @@ final class LeaseRenewals {
     /** The commands that are in flight or about to be sent. Each is followed by the next one that waits. */
     private int commands;
 
-    LeaseRenewals(ClusterRequests<KvResponse> requests, Duration timeout) {
-        this.requests = requests;
+    LeaseRenewals(Writes writes, Duration timeout) {
+        this.writes = writes;
         this.timeout = timeout;
     }
 
@@ -90,7 +90,7 @@ final class LeaseRenewals {
         Future<?> late = timer.schedule(sendNext, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         // The first stage also turns an exception of the second into a failure, which the clients then receive.
         CompletableFuture.completedFuture(new LeaseRenewRequest(List.copyOf(batch.keySet())))
-                .thenCompose(request -> propose(KvCommands.encode(request), timer))
+                .thenCompose(request -> propose(request, timer))
                 // In one task of the event loop, the responses share a write to the socket.
                 .whenCompleteAsync(
                         (response, failure) -> {
@@ -105,11 +105,11 @@ final class LeaseRenewals {
      * Proposes a command, and repeats it until it is applied or late. If this member applies entries more slowly than
      * the leader, the leases would otherwise expire while their owners wait for the response.
      */
-    private CompletableFuture<KvResponse> propose(byte[] command, ScheduledExecutorService timer) {
-        long deadlineNanos = requests.deadlineAfter(timeout);
-        CompletableFuture<KvResponse> response = requests.proposeUrgently(command, deadlineNanos, timer);
+    private CompletableFuture<KvResponse> propose(LeaseRenewRequest request, ScheduledExecutorService timer) {
+        long deadlineNanos = writes.requests().deadlineAfter(timeout);
+        CompletableFuture<KvResponse> response = writes.submit(request, Kind.URGENT, deadlineNanos, timer);
         Future<?> repetition = timer.scheduleWithFixedDelay(
-                () -> requests.proposeUrgently(command, deadlineNanos, timer),
+                () -> writes.submit(request, Kind.URGENT, deadlineNanos, timer),
                 REPEAT_MILLIS,
                 REPEAT_MILLIS,
                 TimeUnit.MILLISECONDS);

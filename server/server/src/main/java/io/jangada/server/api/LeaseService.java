@@ -159,7 +159,7 @@ final class LeaseService {
             checkAccess(request);
             CompletableFuture<Renewal> renewing = isUnknownToUser(id)
                     ? backend.requests()
-                            .sharedBarrier(limits.requestTimeout(), eventLoop())
+                            .sharedBarrier(backend.limits().requestTimeout(), eventLoop())
                             .thenRunAsync(() -> checkAccess(request), eventLoop())
                             .thenCompose(checked -> commands.renew(id, eventLoop()))
                     : commands.renew(id, eventLoop());

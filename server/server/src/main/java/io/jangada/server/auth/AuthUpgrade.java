@@ -1,12 +1,11 @@
 package io.jangada.server.auth;
 
-import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.KvRequest;
+import io.jangada.server.cluster.Writes.Kind;
+import io.jangada.server.cluster.Writes;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.AuthorizedRequest;
-import io.jangada.kv.model.KvResponse;
-import io.jangada.server.cluster.ClusterRequests;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,14 +16,12 @@ import java.util.concurrent.TimeUnit;
  * must first confirm this release. Thread-safe.
  */
 public final class AuthUpgrade {
-    private static final Duration LIMIT = Duration.ofSeconds(3);
-
     private final AccessControl access;
-    private final ClusterRequests<KvResponse> requests;
+    private final Writes writes;
 
-    public AuthUpgrade(AccessControl access, ClusterRequests<KvResponse> requests) {
+    public AuthUpgrade(AccessControl access, Writes writes) {
         this.access = access;
-        this.requests = requests;
+        this.writes = writes;
     }
 
     /** Upgrades the state if that is necessary and possible. The future never fails: the state shows the outcome. */
@@ -33,12 +30,12 @@ public final class AuthUpgrade {
         if (state.settings().upgraded() || state.users().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        byte[] command = KvCommands.encode(AuthorizedRequest.ofServer(new AuthRequest.Upgrade()));
+        KvRequest upgrade = AuthorizedRequest.ofServer(new AuthRequest.Upgrade());
         return access.releases()
                 .allMembersUpgraded()
                 .thenComposeAsync(
                         all -> all
-                                ? requests.propose(command, requests.deadlineAfter(LIMIT), timer)
+                                ? writes.submit(upgrade, Kind.OWN, timer)
                                 : CompletableFuture.completedFuture(null),
                         timer)
                 .handle((response, failure) -> null);

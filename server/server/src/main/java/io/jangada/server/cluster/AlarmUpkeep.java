@@ -1,11 +1,11 @@
 package io.jangada.server.cluster;
 
+import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.KvResponse;
@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks once per second whether an alarm must be raised or disarmed.
+ * Checks whether an alarm must be raised or disarmed.
  *
  * <ul>
  *   <li>Each member raises NOSPACE when its store exceeds the quota or its live data fills the index, and disarms it
@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class AlarmUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmUpkeep.class);
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration LIMIT = Duration.ofSeconds(3);
     private static final String INDEX_DETAIL = "the index of keys has ";
 
@@ -47,7 +46,7 @@ public final class AlarmUpkeep {
     private final ActiveAlarms alarms;
     private final ScheduledExecutorService timer;
     private final LongSupplier quota;
-    private final IndexQuota index;
+    private final Writes writes;
     private final Consumer<Boolean> quotaListener;
     private final Runnable endStreams;
     private boolean exceeded;
@@ -71,15 +70,11 @@ public final class AlarmUpkeep {
         this.timer = timer;
         this.quota = member::quotaBytes;
         this.quotaListener = quotaListener;
-        this.index = new IndexQuota(member);
+        this.writes = member.writes();
     }
 
-    /** Starts the checks on the timer's thread. Call this when the store is up to date. */
-    public void begin() {
-        RegularCheck.begin(timer, PAUSE, "check the alarms", this::check);
-    }
-
-    void check() {
+    /** Call this once per second, after the store is up to date. */
+    public void check() {
         checkMembers();
         checkQuota();
         checkSilentMembers();
@@ -91,7 +86,7 @@ public final class AlarmUpkeep {
         long quotaBytes = quota.getAsLong();
         for (Alarm alarm : store.alarms()) {
             boolean cured =
-                    isOfIndex(alarm) ? store.liveIndexBytes() < index.limitBytes() : quotaBytes > 0 && !exceeded;
+                    isOfIndex(alarm) ? store.liveIndexBytes() < writes.quota().limitBytes() : quotaBytes > 0 && !exceeded;
             if (cured && alarm.type() == Alarm.Type.NOSPACE && isOfServer(alarm) && isSilent(alarm.member())) {
                 change(false, alarm);
             }
@@ -170,11 +165,10 @@ public final class AlarmUpkeep {
 
     /** Proposes a change, which the next check repeats if it fails. */
     private void change(boolean raise, Alarm alarm) {
-        byte[] command = KvCommands.encode(new AlarmChangeRequest(raise, alarm));
         // A member that lags must not disarm an alarm that a client has raised meanwhile.
         requests.readBarrier(requests.deadlineAfter(LIMIT), timer)
                 .thenCompose(index -> raise || store.alarms().contains(alarm)
-                        ? requests.propose(command, requests.deadlineAfter(LIMIT), timer)
+                        ? writes.submit(new AlarmChangeRequest(raise, alarm), Kind.OWN, timer)
                         : CompletableFuture.completedFuture(null))
                 .thenAccept(response -> {
                     if (response instanceof KvResponse.AlarmChange change && change.changed()) {

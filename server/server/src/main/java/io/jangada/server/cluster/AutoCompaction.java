@@ -1,8 +1,10 @@
 package io.jangada.server.cluster;
 
+import java.util.List;
+import java.util.Collections;
+import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.RaftNode;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.server.config.HistoryLimit;
@@ -25,16 +27,14 @@ import org.slf4j.LoggerFactory;
 public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
 
-    private static final Duration LIMIT = Duration.ofSeconds(3);
     private static final Duration REVISIONS_PAUSE = Duration.ofMinutes(5);
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
     private static final Duration MAX_PAUSE = Duration.ofHours(1);
-    private static final Duration MAX_PERIOD = Duration.ofSeconds(1);
     private static final int PAUSES = 10;
 
     private final RaftNode<?> node;
     private final KeyValueStore store;
-    private final ClusterRequests<KvResponse> requests;
+    private final Writes writes;
     private final ScheduledExecutorService timer;
     private final Supplier<HistoryLimit> limits;
     /** The revisions after the latest pauses, the oldest first. */
@@ -46,12 +46,12 @@ public final class AutoCompaction {
     public AutoCompaction(
             RaftNode<?> node,
             KeyValueStore store,
-            ClusterRequests<KvResponse> requests,
+            Writes writes,
             ScheduledExecutorService timer,
             Supplier<HistoryLimit> limits) {
         this.node = node;
         this.store = store;
-        this.requests = requests;
+        this.writes = writes;
         this.timer = timer;
         this.limits = limits;
     }
@@ -68,16 +68,15 @@ public final class AutoCompaction {
         return part.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : part;
     }
 
-    /** Starts the checks on the timer's thread. Without a limit they run too, because another member can set one. */
-    public void begin() {
-        Duration pause = pause(limits.get());
-        Duration period = pause.compareTo(MAX_PERIOD) < 0 ? pause : MAX_PERIOD;
-        RegularCheck.begin(timer, period, "compact old revisions automatically", this::check);
+    /** Returns the time between two checks. Without a limit they run too, because another member can set one. */
+    public static Duration period(HistoryLimit limit) {
+        return Collections.min(List.of(pause(limit), Duration.ofSeconds(1)));
     }
 
-    void check() {
+    /** Records the revision if a pause has passed, and compacts the revisions that are too old. */
+    public void check() {
         HistoryLimit limit = limits.get();
-        long nowNanos = requests.clock().nanoTime();
+        long nowNanos = writes.requests().clock().nanoTime();
         Sample last = recorded.peekLast();
         if (limit.equals(HistoryLimit.NONE)
                 || (last != null && nowNanos - last.nanos < pause(limit).toNanos())) {
@@ -88,8 +87,7 @@ public final class AutoCompaction {
         long oldest = Math.min(now.revision - limit.revisions(), revisionBefore(now, limit.time()));
         // Revision 1 is the empty store, so a compaction there would remove nothing.
         if (node.status().raft().leads() && oldest > Math.max(1, store.compactRevision())) {
-            byte[] command = KvCommands.encode(store.auth().ofServer(new CompactRequest(oldest, false)));
-            requests.propose(command, requests.deadlineAfter(LIMIT), timer)
+            writes.submit(store.auth().ofServer(new CompactRequest(oldest, false)), Kind.OWN, timer)
                     .whenComplete((response, failure) -> log(oldest, response, failure));
         }
     }

@@ -75,14 +75,10 @@ public final class ClusterRequests<R> {
     /**
      * Replicates a command.
      *
+     * @param guard runs or rejects each attempt
      * @param deadlineNanos the deadline, a time of the {@link #clock}
      * @param timer checks the deadline
      */
-    public CompletableFuture<R> propose(byte[] command, long deadlineNanos, ScheduledExecutorService timer) {
-        return admit(() -> proposeUnlessLagging(command), true, deadlineNanos, timer);
-    }
-
-    /** Replicates a command. The guard runs or rejects each attempt. */
     CompletableFuture<R> propose(
             byte[] command,
             Function<Supplier<CompletableFuture<R>>, CompletableFuture<R>> guard,
@@ -98,12 +94,8 @@ public final class ClusterRequests<R> {
                 : node.propose(command);
     }
 
-    /**
-     * Replicates a command that clients must not be able to crowd out. The limits of this class do not apply, so the
-     * caller must limit the number of such commands. The command is repeated if the node is overloaded or the outcome
-     * is unknown, so it must be idempotent.
-     */
-    public CompletableFuture<R> proposeUrgently(byte[] command, long deadlineNanos, ScheduledExecutorService timer) {
+    /** Replicates a command of the kind {@link Writes.Kind#URGENT}. */
+    CompletableFuture<R> proposeUrgently(byte[] command, long deadlineNanos, ScheduledExecutorService timer) {
         return new RetryingRequest<>(() -> node.propose(command), watch, timer, deadlineNanos)
                 .idempotent()
                 .start(deadlines);

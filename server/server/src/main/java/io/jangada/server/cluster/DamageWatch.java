@@ -7,16 +7,13 @@ import io.jangada.api.NodeEvent;
 import io.jangada.api.RaftNode;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.EngineException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /** Records the first damage that is found in the files of a store, and its last failed snapshot. Thread-safe. */
 public final class DamageWatch {
     private static final String DAMAGED_STATE = DamagedStateException.class.getName() + ": ";
-    private static final Duration SNAPSHOT_PAUSE = Duration.ofMinutes(1);
 
     private final CompletableFuture<String> found = new CompletableFuture<>();
     private volatile NodeEvent.@Nullable SnapshotFailed failedSnapshot;
@@ -67,13 +64,11 @@ public final class DamageWatch {
                 .map(NodeEvent.SnapshotFailed::reason);
     }
 
-    /** Repeats a failed snapshot regularly. The node itself would wait until the next one is due. */
-    public void repeatSnapshots(RaftNode<?> node, ScheduledExecutorService timer) {
-        RegularCheck.begin(timer, SNAPSHOT_PAUSE, "repeat a snapshot", () -> {
-            if (failedSnapshot(node.status().raft().snapshotIndex()).isPresent()) {
-                node.takeSnapshot();
-            }
-        });
+    /** Repeats a failed snapshot. The node itself would wait until the next one is due. */
+    public void repeatSnapshot(RaftNode<?> node) {
+        if (failedSnapshot(node.status().raft().snapshotIndex()).isPresent()) {
+            node.takeSnapshot();
+        }
     }
 
     /** Runs the action once, when damage has been found. The action must not block. */

@@ -1,12 +1,12 @@
 package io.jangada.server.cluster;
 
+import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.TxnRequest;
 import java.time.Duration;
@@ -35,10 +35,12 @@ public final class DiskSpaceReclaimer {
     private static final int ROUNDS_WITHOUT_PROGRESS = 3;
 
     /** A transaction that changes nothing. It is accepted while the disk is nearly full. */
-    private static final byte[] NOTHING = KvCommands.encode(new TxnRequest(List.of(), List.of(), List.of()));
+    private static final TxnRequest NOTHING = new TxnRequest(List.of(), List.of(), List.of());
 
     private final RaftNode<KvResponse> node;
     private final KeyValueStore store;
+    private final Writes writes;
+    private final ScheduledExecutorService timer;
     /** True while a round is in progress. Each round needs a snapshot of its own. */
     private final AtomicBoolean running = new AtomicBoolean();
 
@@ -47,16 +49,18 @@ public final class DiskSpaceReclaimer {
     private volatile boolean quotaExceeded;
     private volatile boolean historyFillsDisk;
 
-    private DiskSpaceReclaimer(RaftNode<KvResponse> node, KeyValueStore store) {
-        this.node = node;
-        this.store = store;
+    private DiskSpaceReclaimer(LocalMember member, ScheduledExecutorService timer) {
+        this.node = member.node();
+        this.store = member.store();
+        this.writes = member.writes();
+        this.timer = timer;
     }
 
-    /** Starts to monitor the disk of this node. */
-    public static DiskSpaceReclaimer begin(RaftNode<KvResponse> node, KeyValueStore store) {
-        DiskSpaceReclaimer relief = new DiskSpaceReclaimer(node, store);
-        store.whenSpaceIsReclaimed(relief::reclaimed);
-        node.onStatusChange(status -> store.spaceIsShort(relief.isShort(status)));
+    /** Starts to monitor the disk of this member. */
+    public static DiskSpaceReclaimer begin(LocalMember member, ScheduledExecutorService timer) {
+        DiskSpaceReclaimer relief = new DiskSpaceReclaimer(member, timer);
+        member.store().whenSpaceIsReclaimed(relief::reclaimed);
+        member.node().onStatusChange(status -> member.store().spaceIsShort(relief.isShort(status)));
         return relief;
     }
 
@@ -77,8 +81,8 @@ public final class DiskSpaceReclaimer {
             done = done.thenCompose(
                     rewritten -> !rewritten || member.node().status().raft().snapshotIndex() == 0
                             ? CompletableFuture.completedFuture(rewritten)
-                            : member.requests()
-                                    .proposeUrgently(NOTHING, member.requests().deadlineAfter(timeout), timer)
+                            : member.writes()
+                                    .submit(NOTHING, Kind.URGENT, member.requests().deadlineAfter(timeout), timer)
                                     .thenCompose(response -> snapshotWithoutLog(member.node(), committed))
                                     .thenApply(snapshot -> true));
         }
@@ -137,7 +141,7 @@ public final class DiskSpaceReclaimer {
         boolean repeat = measure(size);
         LOG.info("the store has freed the disk space of deleted data and now uses {} bytes", size);
         // The node takes no second snapshot of the same entry, and the last one may still have the old files.
-        node.propose(NOTHING)
+        writes.submit(NOTHING, Kind.URGENT, timer)
                 .handle((response, failure) -> failure)
                 .thenCompose(result -> node.takeSnapshot())
                 .whenComplete((snapshot, failure) -> {

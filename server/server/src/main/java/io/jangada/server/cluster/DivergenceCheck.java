@@ -1,12 +1,12 @@
 package io.jangada.server.cluster;
 
+import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.RaftNode;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.StateMark;
 import io.jangada.kv.StoreHashes;
 import io.jangada.kv.model.Alarm;
@@ -14,10 +14,8 @@ import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
-import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -44,16 +42,14 @@ import org.slf4j.LoggerFactory;
 public final class DivergenceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DivergenceCheck.class);
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final int PAUSES_BETWEEN_MARKS = 20;
     private static final int PAUSES_BEFORE_FIRST_MARK = 5;
     private static final long BYTES_PER_MARK = 32 << 20;
-    private static final Duration LIMIT = Duration.ofSeconds(3);
 
     private final RaftNode<?> node;
     private final KeyValueStore store;
     private final ClusterView clusterView;
-    private final ClusterRequests<KvResponse> requests;
+    private final Writes writes;
     private final ScheduledExecutorService timer;
     private final Executor hashing;
     private int pausesToMark = PAUSES_BEFORE_FIRST_MARK;
@@ -77,14 +73,13 @@ public final class DivergenceCheck {
         this.node = member.node();
         this.store = member.store();
         this.clusterView = member.clusterView();
-        this.requests = member.requests();
+        this.writes = member.writes();
         this.timer = timer;
         this.hashing = hashing;
     }
 
-    /** Starts the checks on the timer's thread. The future completes after the first comparison. */
+    /** Asks for a first comparison, after which the future completes. */
     public CompletableFuture<Void> begin() {
-        RegularCheck.begin(timer, PAUSE, "compare the keys of the members", this::check);
         startIndex = store.lastApplied();
         if (canCompare() && store.revision() > 1) {
             StateMark mark = store.newestMark();
@@ -99,7 +94,8 @@ public final class DivergenceCheck {
         return clusterView.currentMembership().members().size() > 1;
     }
 
-    void check() {
+    /** Call this once per second, after {@link #begin}. */
+    public void check() {
         StateMark mark = store.newestMark();
         if (mark != null) {
             if (mark.index() != hashedMark) {
@@ -203,6 +199,6 @@ public final class DivergenceCheck {
 
     /** A command that fails is not repeated: the next mark leads to the same result. */
     private void propose(KvRequest request) {
-        requests.propose(KvCommands.encode(request), requests.deadlineAfter(LIMIT), timer);
+        writes.submit(request, Kind.OWN, timer);
     }
 }

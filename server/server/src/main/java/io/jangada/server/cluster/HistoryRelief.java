@@ -1,15 +1,14 @@
 package io.jangada.server.cluster;
 
+import io.jangada.server.cluster.Writes.Kind;
+import io.jangada.api.RaftNode;
 import io.jangada.api.StorageSpace;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.StoreHistory;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvResponse;
-import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,13 +23,11 @@ import org.slf4j.LoggerFactory;
 public final class HistoryRelief {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRelief.class);
 
-    private static final Duration PAUSE = Duration.ofMillis(250);
-    private static final Duration LIMIT = Duration.ofSeconds(3);
-
     /** The history may be this many times as large as the free space. */
     private static final int HISTORY_PER_FREE = 3;
 
-    private final LocalMember member;
+    private final RaftNode<?> node;
+    private final Writes writes;
     private final KeyValueStore store;
     private final StoreHistory history;
     private final AtomicBoolean compacting = new AtomicBoolean();
@@ -38,26 +35,18 @@ public final class HistoryRelief {
     /** The time until which the store frees disk space at any cost. Only for the thread of the regular check. */
     private long reclaimUntilNanos;
 
-    HistoryRelief(LocalMember member) {
-        this.member = member;
-        this.store = member.store();
+    HistoryRelief(RaftNode<?> node, KeyValueStore store, Writes writes) {
+        this.node = node;
+        this.writes = writes;
+        this.store = store;
         this.history = store.history();
-        this.reclaimUntilNanos = member.requests().clock().nanoTime();
+        this.reclaimUntilNanos = writes.requests().clock().nanoTime();
     }
 
-    /**
-     * Starts the regular checks on the timer's thread. Call this when the store is up to date.
-     *
-     * @param reclaims gets whether the disk space of compacted data is needed at once
-     */
-    public static void begin(LocalMember member, ScheduledExecutorService timer, Consumer<Boolean> reclaims) {
-        HistoryRelief relief = new HistoryRelief(member);
-        KeyValueStore store = member.store();
-        IndexQuota quota = new IndexQuota(member);
-        RegularCheck.begin(timer, PAUSE, "make room for writes", () -> {
-            relief.checkIndex(quota.limitBytes(), store.indexBytes() + store.keptDeletionBytes(), timer);
-            reclaims.accept(relief.checkDisk(relief::freeDiskBytes, timer));
-        });
+    /** Compacts if that is necessary. Returns whether the disk space of compacted data is needed at once. */
+    public boolean check(ScheduledExecutorService timer) {
+        checkIndex(writes.quota().limitBytes(), store.indexBytes() + store.keptDeletionBytes(), timer);
+        return checkDisk(this::freeDiskBytes, timer);
     }
 
     /** Compacts if the history leaves too little of this limit. Thread-safe. */
@@ -83,7 +72,7 @@ public final class HistoryRelief {
 
     /** Compacts if the history leaves too little disk space. Returns whether its space is needed at once. */
     boolean checkDisk(LongSupplier freeBytes, ScheduledExecutorService timer) {
-        long nowNanos = member.requests().clock().nanoTime();
+        long nowNanos = writes.requests().clock().nanoTime();
         long bytes = history.mayFreeDiskSpace() ? history.diskBytes() : 0;
         if (bytes >= StoreHistory.LEAST_DISK_BYTES && freeBytes.getAsLong() < bytes / HISTORY_PER_FREE) {
             reclaimUntilNanos = nowNanos + StoreHistory.RECLAIM_NANOS;
@@ -95,7 +84,7 @@ public final class HistoryRelief {
 
     /** Returns the space above that with which the node accepts commands again. */
     private long freeDiskBytes() {
-        StorageSpace space = member.node().status().disk().space();
+        StorageSpace space = node.status().disk().space();
         // The node also counts its spare log files. If only the separate disk of the log is full, no compaction helps.
         return Math.max(space.usableBytes(), history.usableDiskBytes()) - space.reserveBytes() / 4 * 5;
     }
@@ -111,9 +100,7 @@ public final class HistoryRelief {
         }
         long revision = middle.getAsLong();
         if (compacting.compareAndSet(false, true)) {
-            byte[] command = KvCommands.encode(store.auth().ofServer(new CompactRequest(revision, false)));
-            member.requests()
-                    .proposeUrgently(command, member.requests().deadlineAfter(LIMIT), timer)
+            writes.submit(store.auth().ofServer(new CompactRequest(revision, false)), Kind.URGENT, timer)
                     .whenComplete((response, failure) -> {
                         compacting.set(false);
                         if (response instanceof KvResponse.Compact) {

@@ -1,5 +1,6 @@
 package io.jangada.server.cluster;
 
+import io.jangada.api.RaftNode;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.core.model.Membership;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes the commands of clients so that the index of the store fits into the memory of every member. Thread-safe.
+ * Admits the commands of clients so that the index of the store fits into the memory of every member. Thread-safe.
  *
  * <ul>
  *   <li>Leases, alarms, users and roles {@linkplain KeyValueStore#indexBytes count} as part of the index.
@@ -48,7 +49,9 @@ public final class IndexQuota {
     /** The membership stores this fraction of the heap of each member. */
     private static final int ANNOUNCED_SHARE = 3;
 
-    private final LocalMember member;
+    private final RaftNode<?> node;
+    private final KeyValueStore store;
+    private final ClusterView clusterView;
 
     /** The growth of the index by commands that are proposed but not applied. */
     private final AtomicLong reservedBytes = new AtomicLong();
@@ -62,10 +65,12 @@ public final class IndexQuota {
     /** The limit of a membership, whose addresses are too expensive to parse for each command. */
     private record KnownLimit(Membership members, IndexMemory memory, int count) {}
 
-    public IndexQuota(LocalMember member) {
-        this.member = member;
-        this.relief = new HistoryRelief(member);
-        this.known = new KnownLimit(Membership.NONE, member.store().memory(), 1);
+    IndexQuota(RaftNode<?> node, KeyValueStore store, ClusterView clusterView, HistoryRelief relief) {
+        this.node = node;
+        this.store = store;
+        this.clusterView = clusterView;
+        this.relief = relief;
+        this.known = new KnownLimit(Membership.NONE, store.memory(), 1);
     }
 
     /** Returns the {@linkplain MemberAddress#maxIndexBytes value} that describes the heap of this member. */
@@ -79,29 +84,19 @@ public final class IndexQuota {
     }
 
     private KnownLimit smallest() {
-        Membership members = member.clusterView().currentMembership();
+        Membership members = clusterView.currentMembership();
         KnownLimit limit = known;
         if (!limit.members().equals(members)) {
             long smallest = members.members().stream()
-                    .filter(id -> !id.equals(member.clusterView().self()))
+                    .filter(id -> !id.equals(clusterView.self()))
                     .mapToLong(id -> Member.of(id, members).maxIndexBytes() * ANNOUNCED_SHARE)
                     .filter(bytes -> bytes > 0)
-                    .reduce(member.store().memory().heapBytes(), Math::min);
+                    .reduce(store.memory().heapBytes(), Math::min);
             limit = new KnownLimit(
                     members, new IndexMemory(smallest), members.members().size());
             known = limit;
         }
         return limit;
-    }
-
-    /** Replicates the command of this request, as {@link ClusterRequests#propose} does. */
-    public CompletableFuture<KvResponse> propose(
-            KvRequest request, byte[] command, long deadlineNanos, ScheduledExecutorService timer) {
-        long bytes = growthOf(request.content());
-        return bytes == 0
-                ? member.requests().propose(command, deadlineNanos, timer)
-                : member.requests()
-                        .propose(command, attempt -> reserve(request, bytes, attempt, timer), deadlineNanos, timer);
     }
 
     /** Returns at least the bytes by which the request can grow the index. */
@@ -127,11 +122,13 @@ public final class IndexQuota {
         return bytes;
     }
 
-    private CompletableFuture<KvResponse> reserve(
-            KvRequest request,
-            long bytes,
-            Supplier<CompletableFuture<KvResponse>> attempt,
-            ScheduledExecutorService timer) {
+    /** Runs an attempt to propose this request if the index has room for it, and otherwise rejects the attempt. */
+    CompletableFuture<KvResponse> reserve(
+            KvRequest request, Supplier<CompletableFuture<KvResponse>> attempt, ScheduledExecutorService timer) {
+        long bytes = growthOf(request.content());
+        if (bytes == 0) {
+            return attempt.get();
+        }
         KnownLimit smallest = smallest();
         long limit = smallest.memory().limitBytes();
         ServerException rejection = rejection(request, bytes, smallest.memory(), timer);
@@ -156,7 +153,6 @@ public final class IndexQuota {
     /** Returns why the index has no room for these bytes, or null. The request waits if history is the reason. */
     private @Nullable ServerException rejection(
             KvRequest request, long bytes, IndexMemory memory, ScheduledExecutorService timer) {
-        KeyValueStore store = member.store();
         long limit = memory.limitBytes();
         long ceiling = memory.ceilingBytes();
         long used = store.indexBytes() + store.keptDeletionBytes();
@@ -181,7 +177,7 @@ public final class IndexQuota {
     private CompletableFuture<KvResponse> waitIfDiskIsFreed(Throwable failure) {
         boolean waits = causeOf(failure) instanceof OverloadedException overloaded
                 && overloaded.limit() == OverloadedException.Limit.SPACE
-                && member.store().history().mayFreeDiskSpace();
+                && store.history().mayFreeDiskSpace();
         return CompletableFuture.failedFuture(waits ? new ServerException(Limit.DISK_SPACE) : failure);
     }
 
@@ -193,7 +189,7 @@ public final class IndexQuota {
     private void settleUnknownOutcomes() {
         long bytes = unknownBytes.getAndSet(0);
         if (bytes > 0) {
-            member.node().readBarrier().whenComplete((index, failure) -> {
+            node.readBarrier().whenComplete((index, failure) -> {
                 if (failure == null) {
                     reservedBytes.addAndGet(-bytes);
                 } else {

@@ -1,53 +1,38 @@
 package io.jangada.server.cluster;
 
+import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.RaftNode;
 import io.jangada.core.config.Timing;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.KvRequest;
-import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseRenewRequest;
-import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 
 /** Proposes to revoke {@linkplain LeaseTimekeeper expired leases}, and to wait with that while memory is short. */
 public final class LeaseExpiry {
-    private static final Duration LIMIT = Duration.ofSeconds(3);
-
     private final LeaseTimes leases;
     private final BooleanSupplier memoryIsShort;
     private final LeaseTimekeeper expired;
-    private final ClusterRequests<KvResponse> requests;
+    private final Writes writes;
     private final ScheduledExecutorService timer;
 
-    LeaseExpiry(
+    public LeaseExpiry(
             RaftNode<?> node,
             LeaseTimes leases,
-            ClusterRequests<KvResponse> requests,
+            Writes writes,
             ScheduledExecutorService timer,
             Timing timing,
             BooleanSupplier memoryIsShort) {
         this.leases = leases;
         this.memoryIsShort = memoryIsShort;
         this.expired = new LeaseTimekeeper(node, leases, timing);
-        this.requests = requests;
+        this.writes = writes;
         this.timer = timer;
     }
 
-    /** Starts the checks on the timer's thread. */
-    public static void begin(LocalMember member, ScheduledExecutorService timer) {
-        LeaseExpiry expiry = new LeaseExpiry(
-                member.node(),
-                member.store().leases(),
-                member.requests(),
-                timer,
-                member.timing(),
-                member.budget()::hasWaiting);
-        RegularCheck.begin(timer, LeaseTimekeeper.PAUSE, "find expired leases", expiry::check);
-    }
-
-    void check() {
+    /** Call this after each {@link LeaseTimekeeper#PAUSE}. */
+    public void check() {
         if (!leases.isEmpty() && memoryIsShort.getAsBoolean()) {
             // A renewal can be among the bytes that wait in a connection. The leader learns that from the log.
             leases.awaitRenewals();
@@ -57,6 +42,6 @@ public final class LeaseExpiry {
     }
 
     private void propose(KvRequest request) {
-        requests.proposeUrgently(KvCommands.encode(request), requests.deadlineAfter(LIMIT), timer);
+        writes.submit(request, Kind.URGENT, timer);
     }
 }

@@ -15,7 +15,7 @@ public interface LocalMember {
 
     ClusterView clusterView();
 
-    ClusterRequests<KvResponse> requests();
+    Writes writes();
 
     MembershipRequests membership();
 
@@ -24,6 +24,10 @@ public interface LocalMember {
     ClientBudget budget();
 
     Timing timing();
+
+    default ClusterRequests<KvResponse> requests() {
+        return writes().requests();
+    }
 
     /** Returns the quota of the cluster; 0 if it has none. */
     default long quotaBytes() {

@@ -45,12 +45,8 @@ public final class MemberAnnouncement {
         this.moved = moved;
     }
 
-    /** Starts the first check on the timer's thread. */
-    public void begin() {
-        timer.execute(this::look);
-    }
-
-    private void look() {
+    /** Announces this member if that is necessary, and schedules the next check. Call this on the timer's thread. */
+    public void check() {
         Membership now = clusterView.currentMembership();
         MemberAddress wanted = current.get();
         if (!now.isMember(clusterView.self())) {
@@ -72,7 +68,7 @@ public final class MemberAnnouncement {
     }
 
     private void checkAgain() {
-        timer.schedule(this::look, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        timer.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private boolean isKnown(Membership now, MemberAddress wanted) {
@@ -100,7 +96,7 @@ public final class MemberAnnouncement {
     /** Schedules the next check. The random part prevents members that start together from repeatedly conflicting. */
     private void later() {
         long jitter = new SplittableRandom(requests.clock().nanoTime()).nextLong(pauseMillis);
-        timer.schedule(this::look, pauseMillis + jitter, TimeUnit.MILLISECONDS);
+        timer.schedule(this::check, pauseMillis + jitter, TimeUnit.MILLISECONDS);
         pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
     }
 }

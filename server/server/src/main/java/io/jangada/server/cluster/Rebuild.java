@@ -1,6 +1,5 @@
 package io.jangada.server.cluster;
 
-import java.util.function.Consumer;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
@@ -130,13 +129,10 @@ public final class Rebuild {
         return hasData && isolated ? State.ISOLATED : State.REBUILDING;
     }
 
-    /** Passes the state to the listener repeatedly, and {@link State#CURRENT} at once. Calls can overlap. */
-    public void follow(ScheduledExecutorService timer, Consumer<State> listener) {
-        RegularCheck.begin(timer, Duration.ofMillis(CHECK_MILLIS), "check whether this member may answer", () -> {
-            lag.check(timer);
-            listener.accept(state());
-        });
-        current.thenAccept(listener);
+    /** Tests whether a full disk keeps this member behind, and returns the state. Call this regularly on the timer. */
+    public State check(ScheduledExecutorService timer) {
+        lag.check(timer);
+        return state();
     }
 
     public boolean mayAnswer() {

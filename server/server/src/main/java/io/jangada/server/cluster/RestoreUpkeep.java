@@ -1,11 +1,9 @@
 package io.jangada.server.cluster;
 
+import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.internal.ReleaseGate;
-import io.jangada.kv.KvCommands;
-import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.RestoreState;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,24 +15,17 @@ import java.util.stream.Collectors;
  * and ends the wait for the holders of lost leases.
  */
 public final class RestoreUpkeep {
-    private static final Duration LIMIT = Duration.ofSeconds(3);
-
     private final LocalMember member;
     private final ScheduledExecutorService timer;
     private CompletableFuture<Boolean> pending = CompletableFuture.completedFuture(false);
 
-    private RestoreUpkeep(LocalMember member, ScheduledExecutorService timer) {
+    public RestoreUpkeep(LocalMember member, ScheduledExecutorService timer) {
         this.member = member;
         this.timer = timer;
     }
 
-    /** Starts the checks on the timer's thread. */
-    public static void begin(LocalMember member, ScheduledExecutorService timer) {
-        RestoreUpkeep upkeep = new RestoreUpkeep(member, timer);
-        RegularCheck.begin(timer, LeaseTimekeeper.PAUSE, "prepare for restores", upkeep::check);
-    }
-
-    private void check() {
+    /** Proposes the next change, unless one is in progress. */
+    public void check() {
         if (!pending.isDone() || !member.node().status().raft().leads()) {
             return;
         }
@@ -68,8 +59,7 @@ public final class RestoreUpkeep {
     }
 
     private CompletableFuture<Boolean> propose(RecoveryRequest request) {
-        ClusterRequests<KvResponse> requests = member.requests();
-        return requests.proposeUrgently(KvCommands.encode(request), requests.deadlineAfter(LIMIT), timer)
+        return member.writes().submit(request, Kind.URGENT, timer)
                 .thenApply(response -> true);
     }
 }

@@ -70,7 +70,7 @@ final class ConsoleCalls {
         this.timeline = timeline;
         this.load = load;
         this.others = others;
-        this.quota = new IndexQuota(backend);
+        this.quota = backend.writes().quota();
         this.dev = dev;
     }
 

@@ -2,7 +2,6 @@ package io.jangada.server.console;
 
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.api.call.Backend;
-import io.jangada.server.cluster.RegularCheck;
 import io.jangada.server.config.SecuritySettings;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
@@ -10,11 +9,12 @@ import io.jangada.server.observe.ServerActivity;
 import io.jangada.server.rpc.JsonGateway;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /** The console of one server: the files of the page at {@code /console/}, and its calls. Thread-safe. */
 public final class WebConsole implements AutoCloseable {
+    public static final Duration LOAD_INTERVAL = LoadHistory.INTERVAL;
+
     private static final String PATH = "/console";
     private static final String CALLS = PATH + "/api/";
 
@@ -37,24 +37,21 @@ public final class WebConsole implements AutoCloseable {
         this.activity = activity;
         this.others = new OtherMembers(backend.clusterView(), security);
         this.calls = new ConsoleCalls(backend, activity, timeline, load, others, dev);
+        backend.node().onStatusChange(status -> timeline.changed(status, !backend.rebuild().mayAnswer()));
     }
 
-    /** Starts to record the events and the load, until the timer stops. */
-    public void record(ScheduledExecutorService timer) {
-        backend.node().onStatusChange(
-                status -> timeline.changed(status, !backend.rebuild().mayAnswer()));
-        RegularCheck.begin(timer, Duration.ofSeconds(1), "record the alarms for the console", () -> {
-            if (backend.rebuild().mayAnswer()) {
-                timeline.alarms(backend.alarms().all(), backend.clusterView().currentMembership());
-            }
-            others.closeIdle();
-        });
+    /** Records the alarms for the timeline, and closes idle connections to other members. */
+    public void recordAlarms() {
+        if (backend.rebuild().mayAnswer()) {
+            timeline.alarms(backend.alarms().all(), backend.clusterView().currentMembership());
+        }
+        others.closeIdle();
+    }
+
+    /** Records the load. Call this after each {@link #LOAD_INTERVAL}. */
+    public void recordLoad() {
         KeyValueStore store = backend.store();
-        RegularCheck.begin(
-                timer,
-                LoadHistory.INTERVAL,
-                "record the load for the console",
-                () -> load.record(activity.totals(), store.sizeBytes(), store.sizeInUseBytes(), System.nanoTime()));
+        load.record(activity.totals(), store.sizeBytes(), store.sizeInUseBytes(), System.nanoTime());
     }
 
     /** Returns whether a path belongs to the console. */

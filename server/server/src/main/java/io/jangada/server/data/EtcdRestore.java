@@ -68,7 +68,7 @@ final class EtcdRestore {
         if (found.isPresent()) {
             FolderTree.delete(staging);
             RestoreSource source = new BackupFile(database())::restoreAsItIs;
-            BackupInfo info = Restoration.run(source, configOf(found.get()), RevisionBump.NONE)
+            BackupInfo info = Restoration.run(source, configOf(found.get()))
                     .info();
             info.notes().stream()
                     .filter(note -> !note.contains(EtcdImport.DATABASE_NOTE))

@@ -11,7 +11,6 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.kv.model.Alarm;
 import io.jangada.server.api.call.Backend;
-import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.config.ProductVersion;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.Limit;
@@ -80,7 +79,7 @@ record ServerMetrics(Backend backend, MetricsText text) {
         text.gauge(
                 "jangada_index_memory_limit_bytes",
                 "Live size of the index at which puts are rejected: the smallest limit of all members",
-                new IndexQuota(backend).limitBytes());
+                backend.writes().quota().limitBytes());
         text.gauge(
                 "jangada_leases",
                 "The number of leases",

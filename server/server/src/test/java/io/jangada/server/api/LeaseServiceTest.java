@@ -9,7 +9,6 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
-import io.jangada.api.spi.Clock;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.LeaseGrantRequest;
 import io.jangada.etcd.rpc.LeaseGrantResponse;
@@ -25,8 +24,6 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.model.Lease;
 import io.jangada.server.api.LeaseRenewals.Renewal;
-import io.jangada.server.cluster.ClusterRequests;
-import io.jangada.server.cluster.LeaderWatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,7 +157,7 @@ class LeaseServiceTest {
 
     private LeaseRenewals newRenewals() {
         return new LeaseRenewals(
-                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100, Clock.SYSTEM),
+                port.backend().writes(),
                 Duration.ofSeconds(60));
     }
 

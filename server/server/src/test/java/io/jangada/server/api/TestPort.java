@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import io.jangada.server.cluster.Writes;
 import java.util.concurrent.CompletableFuture;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.grpc.GrpcClientBuilder;
@@ -114,7 +115,7 @@ public final class TestPort implements AutoCloseable {
                 clusterView,
                 new Rebuild(node, requests, Timing.DEFAULT, 0, index -> {}),
                 new DamageWatch(),
-                requests,
+                new Writes(node, store, clusterView, requests, limits.maxRequestBytes()),
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
                 access,

@@ -2,6 +2,7 @@ package io.jangada.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.TestMember;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
@@ -170,7 +171,7 @@ class AutoCompactionTest {
         limit = first;
         Clock clock = () -> nowNanos;
         return new AutoCompaction(
-                node, store, new ClusterRequests<>(node, new LeaderWatch(node), 100, clock), timer, () -> limit);
+                node, store, TestMember.writesOf(node, store, clock), timer, () -> limit);
     }
 
     private void check(AutoCompaction compaction, int times) {

@@ -3,6 +3,7 @@ package io.jangada.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.function.Supplier;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NodeFailedException;
@@ -168,7 +169,7 @@ class ClusterRequestsTest {
     }
 
     private CompletableFuture<String> propose(Duration timeout) {
-        return requests.propose(new byte[] {1}, System.nanoTime() + timeout.toNanos(), timer);
+        return requests.propose(new byte[] {1}, Supplier::get, System.nanoTime() + timeout.toNanos(), timer);
     }
 
     private static void assertFailure(CompletableFuture<?> request, ServerError error) {

@@ -11,7 +11,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.DeferredResponses;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.AuthRequest;
@@ -52,7 +51,7 @@ class IndexQuotaTest {
     private static final int LONG = LIMIT / 10;
 
     private final TestMember member = new TestMember(0, SELF, OTHER);
-    private final IndexQuota quota = new IndexQuota(member.backend());
+    private final IndexQuota quota = member.backend().writes().quota();
 
     @BeforeEach
     void announce() {
@@ -149,7 +148,7 @@ class IndexQuotaTest {
 
     @Test
     void aFullDiskHalvesTheHistoryByItsBytesUntilLittleIsLeft() {
-        HistoryRelief relief = new HistoryRelief(member.backend());
+        HistoryRelief relief = member.backend().writes().relief();
         for (int small = 0; small < 100; small++) {
             member.propose(put(1, 1));
         }
@@ -234,8 +233,7 @@ class IndexQuotaTest {
     }
 
     private CompletableFuture<KvResponse> propose(KvRequest request, Duration timeout) {
-        return quota.propose(
-                request, KvCommands.encode(request), System.nanoTime() + timeout.toNanos(), member.timer());
+        return member.backend().writes().submit(request, Writes.Kind.OF_CLIENT, System.nanoTime() + timeout.toNanos(), member.timer());
     }
 
     private static KvRequest put(int number, int length) {

@@ -2,6 +2,7 @@ package io.jangada.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.TestMember;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Timing;
@@ -33,7 +34,7 @@ class LeaseExpiryTest {
     private final LeaseExpiry expiry = new LeaseExpiry(
             node,
             store.leases(),
-            new ClusterRequests<>(node, new LeaderWatch(node), 100, Clock.SYSTEM),
+            TestMember.writesOf(node, store, Clock.SYSTEM),
             timer,
             Timing.ofMillis(50, 500, 1_000),
             () -> memoryIsShort);

@@ -2,6 +2,7 @@ package io.jangada.verify.fuzz;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.jangada.server.cluster.Writes;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -122,15 +123,16 @@ abstract class ClientPortTarget implements FuzzTarget {
         node = new ReadOnlyNode(real);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 1_000, Clock.SYSTEM);
+        ClusterView view = new ClusterView(identity.cluster(), identity.self(), () -> real.status()
+                        .raft()
+                        .membership());
         Backend backend = new Backend(
                 node,
                 store,
-                new ClusterView(identity.cluster(), identity.self(), () -> real.status()
-                        .raft()
-                        .membership()),
+                view,
                 new Rebuild(node, requests, Timing.DEFAULT, 0, index -> {}),
                 new DamageWatch(),
-                requests,
+                new Writes(node, store, view, requests, config.limits().maxRequestBytes()),
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
                 new AccessControl(

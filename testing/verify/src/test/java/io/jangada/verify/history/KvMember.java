@@ -2,6 +2,7 @@ package io.jangada.verify.history;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.server.cluster.Writes;
 import java.time.InstantSource;
 import java.util.Random;
 import com.google.protobuf.MessageLite;
@@ -95,10 +96,8 @@ final class KvMember implements SimProcess {
         services = new ApiServices(backend, streams, usage);
         rules = ApiServices.limits(backend);
         account = requireNonNull(backend.budget().open(InetAddress.getLoopbackAddress(), threads));
-        threads.execute(() -> {
-            usage.begin(threads);
-            new ServerJobs(backend, cluster.config(), () -> threads).begin(List.of(), streams::endCurrent, () -> {});
-        });
+        ServerJobs jobs = new ServerJobs(backend, cluster.config(), () -> threads, usage, null, state -> {}, streams::endCurrent);
+        threads.execute(() -> jobs.begin(List.of(), () -> {}, () -> {}));
     }
 
     /** Returns the node with the commands and results of the store in place of those of the simulator. */
@@ -132,13 +131,14 @@ final class KvMember implements SimProcess {
         ClientBudget budget = new ClientBudget(1 << 30);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 1_000, clock);
+        ClusterView view = new ClusterView(
+                        new ClusterId(1),
+                        id,
+                        () -> cluster.described(node.status().raft().membership()));
         return new Backend(
                 node,
                 store,
-                new ClusterView(
-                        new ClusterId(1),
-                        id,
-                        () -> cluster.described(node.status().raft().membership())),
+                view,
                 new Rebuild(
                         node,
                         requests,
@@ -146,7 +146,7 @@ final class KvMember implements SimProcess {
                         cluster.neededIndexes().getOrDefault(id, Rebuild.FROM_LEADER),
                         index -> cluster.neededIndexes().put(id, index)),
                 DamageWatch.begin(node, store),
-                requests,
+                new Writes(node, store, view, requests, config.limits().maxRequestBytes()),
                 new MembershipRequests(node, watch, clock),
                 threads.readPool(),
                 new AccessControl(

@@ -1,12 +1,12 @@
 package io.jangada.server.api.call;
 
+import io.jangada.server.cluster.Writes;
 import io.jangada.api.RaftNode;
 import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.core.config.Timing;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.server.auth.AccessControl;
-import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.LeaderWatch;
@@ -32,7 +32,7 @@ public record Backend(
         ClusterView clusterView,
         Rebuild rebuild,
         DamageWatch damage,
-        ClusterRequests<KvResponse> requests,
+        Writes writes,
         MembershipRequests membership,
         ReadPool readPool,
         AccessControl access,
@@ -45,6 +45,6 @@ public record Backend(
         implements LocalMember {
 
     public LeaderWatch watch() {
-        return requests.watch();
+        return requests().watch();
     }
 }
