@@ -8,6 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -68,6 +69,9 @@ record S3Errors(String place) {
     private static String reason(RuntimeException failure) {
         if (failure instanceof S3Exception refused) {
             return "the store " + answer(refused) + ". " + remedy(codeOf(refused));
+        }
+        if (causeOf(failure, ApiCallAttemptTimeoutException.class) != null) {
+            return "the store has not answered in time. Check its load, the network, and AWS_ENDPOINT_URL";
         }
         IOException broken = causeOf(failure, IOException.class);
         if (broken instanceof ArchiveException) {

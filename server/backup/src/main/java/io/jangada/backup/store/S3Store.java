@@ -16,11 +16,14 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -44,16 +47,27 @@ final class S3Store implements ObjectStore {
 
     private static final int MAX_PARTS = 10_000;
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(10);
+    private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
     private static final Duration ATTEMPT_LIMIT = Duration.ofMinutes(2);
+
+    /** A service joins the parts of an upload before it answers, and can be silent meanwhile. */
+    private static final Duration COMPLETION_LIMIT = Duration.ofMinutes(30);
+
+    private static final long MIN_BYTES_PER_SECOND = 16 << 10;
     private static final int CONFLICT_ATTEMPTS = 3;
     private static final int CONFLICT = 409;
     private static final int PRECONDITION_FAILED = 412;
     private static final int NOT_IMPLEMENTED = 501;
+    private static final int BAD_GATEWAY = 502;
+    private static final int GATEWAY_TIMEOUT = 504;
     private static final int PAGE_ATTEMPTS = 3;
     private static final String UNSUPPORTED = ".*(NotImplemented|NotSupported|Unsupported).*|Invalid(Argument|Request)";
 
     private final S3Client client;
+
+    /** Has only the limit of each request, because the service is silent while data drains from the network. */
+    private final S3Client uploads;
+
     private final String bucket;
     private final String prefix;
     private final S3Errors errors;
@@ -61,8 +75,9 @@ final class S3Store implements ObjectStore {
     /** The condition of writes; null after the store has answered that it has no conditional writes. */
     private volatile @Nullable String ifNoneMatch = "*";
 
-    private S3Store(S3Client client, String bucket, String prefix, S3Errors errors) {
+    private S3Store(S3Client client, S3Client uploads, String bucket, String prefix, S3Errors errors) {
         this.client = client;
+        this.uploads = uploads;
         this.bucket = bucket;
         this.prefix = prefix;
         this.errors = errors;
@@ -74,7 +89,7 @@ final class S3Store implements ObjectStore {
         AwsSettings settings;
         // By default, Java keeps only five idle connections, so parallel downloads would repeat their handshakes.
         System.getProperties().putIfAbsent("http.maxConnections", String.valueOf(ObjectDownloads.AHEAD_OBJECTS));
-        try (S3Client probe = builder(null).build()) {
+        try (S3Client probe = builder(null, SILENCE_LIMIT).build()) {
             settings = new AwsSettings();
             endpoint = probe.serviceClientConfiguration().endpointOverride().orElse(null);
         } catch (RuntimeException e) {
@@ -83,22 +98,26 @@ final class S3Store implements ObjectStore {
         if (endpoint != null && (endpoint.getHost() == null || endpoint.getRawUserInfo() != null)) {
             throw S3Errors.wrongSettings(url);
         }
-        S3Client client = builder(settings.authorities())
-                .credentialsProvider(settings.role())
-                .forcePathStyle(settings.usesPathStyle(endpoint != null))
+        TlsTrustManagersProvider authorities = settings.authorities();
+        AwsCredentialsProvider role = settings.role();
+        boolean pathStyle = settings.usesPathStyle(endpoint != null);
+        Function<Duration, S3Client> clients = silenceLimit -> builder(authorities, silenceLimit)
+                .credentialsProvider(role)
+                .forcePathStyle(pathStyle)
                 .crossRegionAccessEnabled(endpoint == null)
                 .build();
-        return new S3Store(client, bucket, prefix, new S3Errors(url + (endpoint == null ? "" : " at " + endpoint)));
+        S3Errors errors = new S3Errors(url + (endpoint == null ? "" : " at " + endpoint));
+        return new S3Store(clients.apply(SILENCE_LIMIT), clients.apply(COMPLETION_LIMIT), bucket, prefix, errors);
     }
 
     /** Many compatible stores reject the newer checksums and the chunked encoding. All of them check MD5. */
-    private static S3ClientBuilder builder(@Nullable TlsTrustManagersProvider authorities) {
+    private static S3ClientBuilder builder(@Nullable TlsTrustManagersProvider authorities, Duration silenceLimit) {
         return S3Client.builder()
                 .region(region())
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
                         .tlsTrustManagersProvider(authorities)
                         .connectionTimeout(CONNECT_LIMIT)
-                        .socketTimeout(SILENCE_LIMIT))
+                        .socketTimeout(silenceLimit))
                 .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(ATTEMPT_LIMIT))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -125,11 +144,12 @@ final class S3Store implements ObjectStore {
         try {
             if (content.bytes() <= MIN_PART_BYTES) {
                 String md5 = md5(content, 0, content.bytes());
-                client.putObject(
+                uploads.putObject(
                         put -> put.bucket(bucket)
                                 .key(prefix + name)
                                 .contentMD5(md5)
-                                .ifNoneMatch(condition),
+                                .ifNoneMatch(condition)
+                                .overrideConfiguration(call -> call.apiCallAttemptTimeout(limitOf(content.bytes()))),
                         body(content, 0, content.bytes()));
             } else {
                 createInParts(prefix + name, content, condition);
@@ -164,37 +184,71 @@ final class S3Store implements ObjectStore {
         String upload = client.createMultipartUpload(
                         start -> start.bucket(bucket).key(key))
                 .uploadId();
+        List<CompletedPart> parts = new ArrayList<>();
         try {
-            List<CompletedPart> parts = new ArrayList<>();
             long partBytes = partBytes(content.bytes());
             for (long from = 0; from < content.bytes(); from += partBytes) {
                 int number = parts.size() + 1;
                 long length = Math.min(partBytes, content.bytes() - from);
                 String md5 = md5(content, from, length);
-                String tag = client.uploadPart(
+                String tag = uploads.uploadPart(
                                 part -> part.bucket(bucket)
                                         .key(key)
                                         .uploadId(upload)
                                         .partNumber(number)
-                                        .contentMD5(md5),
+                                        .contentMD5(md5)
+                                        .overrideConfiguration(call -> call.apiCallAttemptTimeout(limitOf(length))),
                                 body(content, from, length))
                         .eTag();
                 parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             }
-            client.completeMultipartUpload(end -> end.bucket(bucket)
+        } catch (IOException | RuntimeException e) {
+            abort(key, upload, e);
+            throw e;
+        }
+        complete(key, upload, parts, condition);
+    }
+
+    private void complete(String key, String upload, List<CompletedPart> parts, @Nullable String condition) {
+        try {
+            uploads.completeMultipartUpload(end -> end.bucket(bucket)
                     .key(key)
                     .uploadId(upload)
                     .ifNoneMatch(condition)
-                    .multipartUpload(all -> all.parts(parts)));
-        } catch (IOException | RuntimeException e) {
-            try {
-                client.abortMultipartUpload(
-                        abort -> abort.bucket(bucket).key(key).uploadId(upload));
-            } catch (RuntimeException aborting) {
-                e.addSuppressed(aborting);
+                    .multipartUpload(all -> all.parts(parts))
+                    .overrideConfiguration(call -> call.apiCallAttemptTimeout(COMPLETION_LIMIT)));
+        } catch (SdkException e) {
+            // An attempt whose answer was lost, as at a proxy, can have succeeded or still be in progress.
+            boolean repeated = !Objects.equals(e.numAttempts(), 1);
+            int status = e instanceof S3Exception refused ? refused.statusCode() : 0;
+            boolean unanswered = status == 0 || status == BAD_GATEWAY || status == GATEWAY_TIMEOUT;
+            if ((repeated || unanswered) && status != PRECONDITION_FAILED && exists(key)) {
+                return;
+            }
+            if (!unanswered && !(repeated && status == CONFLICT)) {
+                abort(key, upload, e);
             }
             throw e;
         }
+    }
+
+    /** Uses a listing, because servers have no permission to read objects. */
+    private boolean exists(String key) {
+        return client.listObjectsV2(list -> list.bucket(bucket).prefix(key)).contents().stream()
+                .anyMatch(object -> object.key().equals(key));
+    }
+
+    private void abort(String key, String upload, Exception failure) {
+        try {
+            client.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(upload));
+        } catch (RuntimeException aborting) {
+            failure.addSuppressed(aborting);
+        }
+    }
+
+    /** Returns the time limit for one attempt to send this many bytes. */
+    private static Duration limitOf(long bytes) {
+        return SILENCE_LIMIT.plusSeconds(bytes / MIN_BYTES_PER_SECOND);
     }
 
     private static RequestBody body(ObjectContent content, long from, long length) {
@@ -298,6 +352,7 @@ final class S3Store implements ObjectStore {
     @Override
     public void close() {
         client.close();
+        uploads.close();
     }
 
     /** The body of an answer. The HTTP client of Java reports a closed connection as its regular end. */

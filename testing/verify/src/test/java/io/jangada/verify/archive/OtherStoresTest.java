@@ -18,11 +18,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated("sets system properties")
 @Timeout(600)
 final class OtherStoresTest {
+    private static final ObjectContent TWO_PARTS = ObjectContent.of(new byte[(8 << 20) + 1]);
+
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final int port = server.getAddress().getPort();
     private final S3Settings settings = new S3Settings(port);
@@ -137,6 +141,71 @@ final class OtherStoresTest {
         assertThat(store.create("a", content)).isTrue();
         assertThat(store.create("b", content)).isTrue();
         assertThat(headers("If-None-Match")).containsExactly("*", "null", "*", "null", "null");
+    }
+
+    private void answerUpToTheCompletion() {
+        answer(200, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>");
+        answer(200, "", "ETag", "1");
+        answer(200, "", "ETag", "2");
+    }
+
+    private List<String> methods() {
+        return requests.stream().map(HttpExchange::getRequestMethod).toList();
+    }
+
+    @Test
+    void aCompletionWithoutAnAnswerCountsIfTheObjectExists() throws IOException {
+        answerUpToTheCompletion();
+        answer(504, "");
+        answer(404, error("NoSuchUpload"));
+        page("a", false, "");
+
+        assertThat(store.create("a", TWO_PARTS)).isTrue();
+        assertThat(methods()).doesNotContain("DELETE");
+    }
+
+    @Test
+    void anUploadIsAbortedOnlyIfTheServiceHasRejectedItsCompletion() {
+        answerUpToTheCompletion();
+        for (int i = 0; i < 3; i++) {
+            answer(504, "");
+        }
+        page("ab", false, "");
+        assertThatThrownBy(() -> store.create("a", TWO_PARTS)).hasMessageContaining("504");
+        assertThat(methods()).doesNotContain("DELETE");
+
+        answerUpToTheCompletion();
+        answer(400, error("InvalidPart"));
+        answer(200, "");
+        assertThatThrownBy(() -> store.create("a", TWO_PARTS)).hasMessageContaining("InvalidPart");
+        assertThat(methods()).endsWith("POST", "DELETE");
+    }
+
+    /** Delays the answer with this position in the script. */
+    private void delay(int position, int seconds) {
+        HttpHandler answer = script.get(position);
+        script.set(position, exchange -> {
+            LockSupport.parkNanos(Duration.ofSeconds(seconds).toNanos());
+            answer.handle(exchange);
+        });
+    }
+
+    @Test
+    @Tag("release")
+    void noRequestToASlowServiceIsRepeated() throws IOException {
+        answerUpToTheCompletion();
+        answer(200, "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>");
+        answer(200, "");
+        page("a", false, "");
+        delay(1, 15);
+        delay(3, 70);
+        delay(4, 15);
+        delay(5, 15);
+
+        assertThat(store.create("a", TWO_PARTS)).isTrue();
+        assertThat(store.create("b", ObjectContent.EMPTY)).isTrue();
+        store.list("", "", (name, bytes) -> true);
+        assertThat(methods()).containsExactly("POST", "PUT", "PUT", "POST", "PUT", "GET");
     }
 
     @Test
