@@ -10,6 +10,14 @@
       <directory>${project.basedir}/windows</directory>
       <outputDirectory>.</outputDirectory>
     </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/helm/jangada/files</directory>
+      <outputDirectory>monitoring</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/manual</directory>
+      <outputDirectory>manual</outputDirectory>
+    </fileSet>
   </fileSets>
   <files>
     <file>
