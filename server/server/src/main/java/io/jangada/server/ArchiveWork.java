@@ -12,6 +12,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,11 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, Identity identity) imp
     @Override
     public CompletableFuture<?> readBarrier() {
         return node.readBarrier();
+    }
+
+    @Override
+    public CompletableFuture<Instant> groupTime() {
+        return node.groupTime();
     }
 
     @Override

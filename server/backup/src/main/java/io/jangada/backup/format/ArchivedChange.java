@@ -59,6 +59,11 @@ public record ArchivedChange(long index, long revision, long timeMillis, Bytes c
         return new ArchivedChange(index, revision, millis, command, checksum);
     }
 
+    /** Returns whether this record has neither a command nor a time. */
+    public boolean isFiller() {
+        return timeMillis == 0 && command.isEmpty();
+    }
+
     private int check() {
         return checksum ^ Long.hashCode(timeMillis);
     }

@@ -61,7 +61,7 @@ public final class ArchiveCheck implements AutoCloseable {
             for (ArchiveSpan span : spans) {
                 check.check(span);
             }
-            new ForkCheck(archive).warn(timeline, report);
+            archive.forks().warn(timeline, report);
             boolean complete = timeline.isComplete();
             check.problems.addAll(0, newestOnly && complete ? List.of() : timeline.damage());
             if (!complete) {

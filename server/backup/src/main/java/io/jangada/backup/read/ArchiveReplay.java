@@ -95,6 +95,7 @@ public final class ArchiveReplay implements AutoCloseable {
      * @throws ArchiveException if that is impossible; the message names the latest moment that can be restored
      */
     public void runTo(RestoreGoal goal) throws IOException {
+        archive.forks().requireOneBranch(timeline, goal);
         ArchiveSpan span = timeline.spanOf(goal);
         // Times need not grow, so they count only inside the segment that has the goal.
         ArchiveObject period = goal.hasTime() ? timeline.periodOf(goal) : null;
@@ -109,7 +110,7 @@ public final class ArchiveReplay implements AutoCloseable {
         if (period != null && period.kind() == ArchiveObject.Kind.CHANGES) {
             apply(List.of(period), goal, Observer.NONE);
         }
-        new ForkCheck(archive).warn(timeline, report);
+        archive.forks().warn(timeline, report);
     }
 
     private boolean tryLoad(ArchiveObject full, boolean hasAlternative, ArchiveSpan span) throws IOException {

@@ -7,16 +7,19 @@ import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ParentLink;
+import io.jangada.backup.format.PrunedTimelines;
 import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +34,10 @@ public final class ArchiveTimeline {
             Comparator.comparingLong(ArchivePoint::index).thenComparingLong(ArchivePoint::timeMillis);
 
     private final TimelineName name;
+
+    /** Empty for a whole timeline; for a branch, {@code @} and the id of its last point. */
+    private final String branch;
+
     private final Clock clock;
     private final List<ArchiveSpan> spans = new ArrayList<>();
     private final List<String> damage = new ArrayList<>();
@@ -47,13 +54,14 @@ public final class ArchiveTimeline {
     /** The newest point in any name; null if the timeline is empty. */
     private @Nullable ArchivePoint end;
 
-    private ArchiveTimeline(TimelineName name, Clock clock) {
+    private ArchiveTimeline(TimelineName name, String branch, Clock clock) {
+        this.branch = branch;
         this.clock = clock;
         this.name = name;
     }
 
     static ArchiveTimeline read(ObjectStore objects, TimelineName name, Clock clock) throws IOException {
-        ArchiveTimeline timeline = new ArchiveTimeline(name, clock);
+        ArchiveTimeline timeline = new ArchiveTimeline(name, "", clock);
         // A mark or a full backup is written after the segment that ends at it, so this order sees both.
         timeline.marks.addAll(timeline.list(objects, ArchiveObject.Kind.IDLE));
         List<ArchiveObject> fulls = timeline.list(objects, ArchiveObject.Kind.FULL);
@@ -75,13 +83,68 @@ public final class ArchiveTimeline {
                 notes.add("the foreign object " + kind.folder(timeline) + SafeText.escape(file) + " is ignored");
             } else {
                 all.add(object);
-                sizes.put(object, bytes);
-                start = start == null || object.from().index() < start.index() ? object.from() : start;
-                end = end == null || ORDER.compare(object.to(), end) > 0 ? object.to() : end;
+                add(object, bytes);
             }
             return true;
         });
         return all;
+    }
+
+    private void add(ArchiveObject object, long bytes) {
+        sizes.put(object, bytes);
+        start = start == null || object.from().index() < start.index() ? object.from() : start;
+        end = end == null || ORDER.compare(object.to(), end) > 0 ? object.to() : end;
+    }
+
+    /** Returns a branch for each point after this one that no segment continues. */
+    Stream<ArchiveTimeline> branchesAfter(ArchivePoint shared) {
+        List<ArchiveObject> segments = allSegments();
+        Set<ArchivePoint> seen = new HashSet<>();
+        segments.stream().filter(each -> !each.isPoint()).forEach(each -> seen.add(each.from().link()));
+        List<ArchiveObject> tips = new ArrayList<>();
+        for (ArchiveObject segment : segments) {
+            if (segment.to().index() >= shared.index() && seen.add(segment.to().link())) {
+                tips.add(segment);
+            }
+        }
+        return tips.stream().map(this::branchTo);
+    }
+
+    /** Returns the part of this timeline from which the links lead to a segment. Later objects do not change it. */
+    ArchiveTimeline branchTo(ArchiveObject tip) {
+        Map<ArchivePoint, ArchiveObject> ending = new HashMap<>();
+        allSegments().forEach(segment -> ending.put(segment.to().link(), segment));
+        Deque<ArchiveObject> path = new ArrayDeque<>();
+        Set<ArchivePoint> points = new HashSet<>(Set.of(tip.to().link()));
+        for (ArchiveObject at = tip; at != null; at = at.isPoint() ? null : ending.get(at.from().link())) {
+            path.addFirst(at);
+            points.add(at.from().link());
+        }
+        ArchiveTimeline part = new ArchiveTimeline(name, branchOf(tip), clock);
+        List<ArchiveObject> fulls = sizes.keySet().stream()
+                .filter(each -> each.kind() == ArchiveObject.Kind.FULL && points.contains(each.to().link()))
+                .sorted(Comparator.comparing(ArchiveObject::name))
+                .toList();
+        marks.stream().filter(mark -> mark.to().link().equals(tip.to().link())).forEach(part.marks::add);
+        Stream.of(part.marks, fulls, path).flatMap(Collection::stream).forEach(each -> part.add(each, bytesOf(each)));
+        part.connect(fulls, List.copyOf(path));
+        part.parents.addAll(parents);
+        part.recordsParents = !lacksIdleTimes();
+        return part;
+    }
+
+    static String branchOf(ArchiveObject tip) {
+        return "@" + HexFormat.of().toHexDigits(tip.to().id());
+    }
+
+    /** Returns whether this is one branch of a timeline, which an operator has chosen. */
+    public boolean isBranch() {
+        return !branch.isEmpty();
+    }
+
+    /** Returns the value of {@code --timeline} that selects this timeline or branch. */
+    public String choice() {
+        return name + branch;
     }
 
     /** Follows the links back from the newest segment. That omits the segments which no writer has continued. */
@@ -170,7 +233,10 @@ public final class ArchiveTimeline {
         return notes;
     }
 
-    /** Deletes the objects that servers have written. After an interruption, the timeline still has its end. */
+    /**
+     * Deletes the objects that servers have written, and records that. After an interruption, the timeline still has
+     * its end or that record.
+     */
     public void delete(ObjectStore objects, ReplayReport report) throws IOException {
         List<String> paths = new ArrayList<>();
         String ends = ParentLink.endsFolder(name.toString());
@@ -178,11 +244,19 @@ public final class ArchiveTimeline {
         sizes.keySet().stream()
                 .sorted(Comparator.comparing(ArchiveObject::to, ORDER))
                 .forEach(object -> paths.add(object.path()));
+        int last = 0;
+        for (int i = 0; i < paths.size(); i++) {
+            last = paths.get(i).startsWith(ArchiveObject.Kind.IDLE.folder(name.toString())) ? last : i;
+        }
         String links = ParentLink.folder(name.toString());
         parents.forEach(link -> paths.add(links + link.name()));
         paths.add(links + ParentLink.MARKER);
         for (int i = 0; i < paths.size(); i++) {
             report.progress("Deleting the timeline " + name, i, paths.size());
+            if (i == last) {
+                // A full store accepts the record only after some deletions.
+                PrunedTimelines.add(objects, name.toString());
+            }
             objects.delete(paths.get(i));
         }
     }

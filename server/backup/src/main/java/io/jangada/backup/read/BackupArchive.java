@@ -8,6 +8,7 @@ import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ObjectReader;
 import io.jangada.backup.format.ParentLink;
+import io.jangada.backup.format.PrunedTimelines;
 import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ArchiveUrl;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -32,6 +34,8 @@ public final class BackupArchive implements AutoCloseable {
     private final ObjectReader reader;
     private final List<ArchiveTimeline> timelines;
     private final List<ParentLink> recordedEnds;
+    private final Set<String> missing = new TreeSet<>();
+    private final ForkCheck forks = new ForkCheck(this);
 
     /** Each timeline with all those that it continues, and itself. */
     private final Map<ArchiveTimeline, Set<ArchiveTimeline>> histories = new HashMap<>();
@@ -65,11 +69,19 @@ public final class BackupArchive implements AutoCloseable {
             for (TimelineName name : names) {
                 timelines.add(ArchiveTimeline.read(objects, name, clock));
             }
+            List<ParentLink> links = new ArrayList<>(recordedEnds);
+            timelines.forEach(timeline -> links.addAll(timeline.parents()));
             timelines.removeIf(timeline -> timeline.end() == null);
             if (timelines.isEmpty()) {
                 throw new ArchiveException("there are no backups at " + url + ". Name the backup-url of the servers");
             }
-            return new BackupArchive(url, new ObjectReader(downloads, keys), timelines, recordedEnds);
+            BackupArchive archive = new BackupArchive(url, new ObjectReader(downloads, keys), timelines, recordedEnds);
+            links.forEach(link -> archive.missing.add(link.parent()));
+            timelines.forEach(timeline -> archive.missing.remove(timeline.name().toString()));
+            if (!archive.missing.isEmpty()) {
+                archive.missing.removeAll(PrunedTimelines.list(objects));
+            }
+            return archive;
         } catch (Throwable e) {
             objects.close();
             throw e;
@@ -97,8 +109,35 @@ public final class BackupArchive implements AutoCloseable {
         return timelines;
     }
 
-    /** Returns the only timeline whose name contains this text. */
+    /** Returns the names of the timelines that others refer to, and that have no objects and were not pruned. */
+    public Set<String> missingTimelines() {
+        return missing;
+    }
+
+    ForkCheck forks() {
+        return forks;
+    }
+
+    /** Returns the whole timeline with the name of this one. */
+    ArchiveTimeline listed(ArchiveTimeline timeline) {
+        return timelines.stream()
+                .filter(each -> each.name().equals(timeline.name()))
+                .findFirst()
+                .orElse(timeline);
+    }
+
+    /** Returns the only timeline whose name contains this text. {@code NAME@ID} selects one of its branches. */
     public ArchiveTimeline named(String text) throws ArchiveException {
+        int at = text.indexOf('@');
+        if (at >= 0) {
+            ArchiveTimeline whole = named(text.substring(0, at));
+            return whole.allSegments().stream()
+                    .filter(segment -> ArchiveTimeline.branchOf(segment).equals(text.substring(at)))
+                    .findFirst()
+                    .map(whole::branchTo)
+                    .orElseThrow(() -> new ArchiveException("'" + text + "' (--timeline) names no branch. Repeat the"
+                            + " command with --timeline " + whole.name() + ", which shows them"));
+        }
         List<ArchiveTimeline> found = timelines.stream()
                 .filter(timeline -> timeline.name().toString().contains(text))
                 .toList();
@@ -117,7 +156,7 @@ public final class BackupArchive implements AutoCloseable {
      */
     public ArchiveTimeline timelineOf(RestoreGoal goal, long cluster) throws IOException {
         ArchiveTimeline timeline = choose(goal, cluster);
-        new ForkCheck(this).requireOneBranch(timeline, goal);
+        forks.requireOneHistory(timeline, goal);
         return timeline;
     }
 
@@ -160,7 +199,7 @@ public final class BackupArchive implements AutoCloseable {
 
     /** Returns whether another timeline continues this one. */
     public boolean isContinued(ArchiveTimeline timeline) {
-        return !ends(timelines).contains(timeline);
+        return !ends(timelines).contains(listed(timeline));
     }
 
     private List<ArchiveTimeline> ends(List<ArchiveTimeline> all) {
@@ -187,10 +226,11 @@ public final class BackupArchive implements AutoCloseable {
         return requireNonNull(timeline.end());
     }
 
-    private static ArchiveException ambiguous(String problem, List<ArchiveTimeline> candidates) {
+    static ArchiveException ambiguous(String problem, List<ArchiveTimeline> candidates) {
         return new ArchiveException(problem + ". See 'jangada backup list', and use --timeline with one of: "
                 + candidates.stream()
-                        .map(each -> each.name() + " up to " + each.end() + (each.isComplete() ? "" : ", incomplete"))
+                        .map(each ->
+                                each.choice() + " up to " + each.end() + (each.isComplete() ? "" : ", incomplete"))
                         .collect(Collectors.joining("; ")));
     }
 

@@ -53,7 +53,11 @@ final class ArchiveLag {
 
     /** Returns whether this member has changes that the archive may lack. */
     boolean hasChanges() {
-        return head == null || source.buffer.lastChange() > archived;
+        ArchiveObject newest = head;
+        // A member that has got a snapshot cannot compare that segment, which can be of another history.
+        return newest == null
+                || source.buffer.lastChange() > archived
+                || source.store.revision() > newest.to().revision();
     }
 
     private boolean hasBase() {
@@ -84,7 +88,7 @@ final class ArchiveLag {
             archived = Math.max(archived, applied);
         }
         long ageMillis = first == null ? 0 : source.clock.epochMillis() - first.timeMillis();
-        if (hasBase() && ageMillis >= 0) {
+        if (hasBase() && ageMillis >= 0 && (first == null || first.timeMillis() != 0)) {
             safeNanos = first == null ? sinceNanos : now - (ageMillis + 1) * 1_000_000;
         }
     }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ArchiveWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWriter.class);
-    private static final String WRONG_CLOCK = "the newest times in the archive contradict the clock of this member,"
+    private static final String WRONG_CLOCK = "the newest times in the archive contradict the time of the cluster,"
             + " so --time is unreliable. Synchronize the clocks of all members";
 
     /** Times in intervals. A round comes twice in an interval, which leaves the other half for the upload. */
@@ -116,7 +116,9 @@ final class ArchiveWriter {
     }
 
     private boolean isReady(ArchivingMember.Facts facts) {
+        // Only a leader puts the current time into names.
         return source.lastApplied() > 0
+                && (source.clock.isKnown() || !facts.leads())
                 && (facts.identity() != 0
                         || (!facts.incarnations().isEmpty() && hasPassed(startNanos, LEADER_PATIENCE)));
     }

@@ -5,6 +5,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,6 +45,9 @@ public interface ArchivingMember {
 
     /** Completes when the store has all changes that are committed now. */
     CompletableFuture<?> readBarrier();
+
+    /** Returns the {@linkplain io.jangada.api.RaftNode#groupTime time of the majority}. */
+    CompletableFuture<Instant> groupTime();
 
     /** Waits until the store has all committed changes. */
     void awaitCurrent() throws IOException;

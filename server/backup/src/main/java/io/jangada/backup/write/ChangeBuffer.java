@@ -21,6 +21,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ final class ChangeBuffer implements AutoCloseable {
     }
 
     /** Opens the buffer of a store that has applied the entries up to this index. */
-    ChangeBuffer(ArchiveSettings settings, Disk disk, Clock clock, long applied) throws IOException {
+    ChangeBuffer(ArchiveSettings settings, Disk disk, MajorityClock clock, long applied) throws IOException {
         this.folder = settings.folder();
         this.disk = disk;
         this.clock = clock;
@@ -162,7 +163,7 @@ final class ChangeBuffer implements AutoCloseable {
     private void count(ArchivedChange change) {
         last = change.index();
         lastChange = change.command().isEmpty() ? lastChange : last;
-        lastMillis = change.timeMillis() == 0 ? lastMillis : change.timeMillis();
+        lastMillis = change.isFiller() ? lastMillis : change.timeMillis();
         fileBytes += change.bytes();
     }
 
@@ -306,6 +307,40 @@ final class ChangeBuffer implements AutoCloseable {
 
     /** Reads the changes after an index, up to one that the store has applied. */
     void read(long after, long upTo, Reader reader) throws IOException {
+        AtomicLong lateMillis = new AtomicLong(-1);
+        scan(after, upTo, (change, before) -> {
+            if (change.timeMillis() != 0) {
+                lateMillis.set(-1);
+                return reader.accept(change, before);
+            }
+            if (lateMillis.get() < 0) {
+                lateMillis.set(firstTimeAfter(change.index()));
+            }
+            long millis = lateMillis.get();
+            return reader.accept(change.at(millis), new ChangeTimes.Period(millis, millis));
+        });
+    }
+
+    /** Returns the first known time after a change that was applied before the majority's time was known, or 0. */
+    private long firstTimeAfter(long index) throws IOException {
+        AtomicLong millis = new AtomicLong(times.current().sinceMillis());
+        scan(index, flushedIndex(), (change, before) -> {
+            if (change.timeMillis() != 0) {
+                millis.set(before.sinceMillis() == 0 ? change.timeMillis() : before.sinceMillis());
+            }
+            return change.timeMillis() == 0;
+        });
+        return millis.get();
+    }
+
+    private synchronized long flushedIndex() throws IOException {
+        if (out != null) {
+            out.flush();
+        }
+        return last;
+    }
+
+    private void scan(long after, long upTo, Reader reader) throws IOException {
         long position = after;
         long sinceMillis = 0;
         while (position < upTo) {
@@ -321,7 +356,7 @@ final class ChangeBuffer implements AutoCloseable {
                             || position == upTo) {
                         return;
                     }
-                    sinceMillis = change.timeMillis() == 0 ? sinceMillis : change.timeMillis();
+                    sinceMillis = change.isFiller() ? sinceMillis : change.timeMillis();
                 }
                 if (change != null) {
                     return;

@@ -2,7 +2,6 @@ package io.jangada.backup.write;
 
 import static io.jangada.backup.format.ArchivePoint.TOLERANCE_MILLIS;
 
-import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.kv.model.Bytes;
@@ -14,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The times at which this member knows the state of its cluster. It does not know them while it catches up, or across a
- * jump of its clock. Regular read barriers show that it is current. Thread-safe.
+ * jump of the time. Regular read barriers show that it is current. Each time is 0 until the member has learned that of
+ * the majority. Thread-safe.
  */
 final class ChangeTimes {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeTimes.class);
@@ -22,14 +22,14 @@ final class ChangeTimes {
     /** Limits the memory at the start. The changes before these count as late. */
     private static final int MAX_EARLIER = 100_000;
 
-    private final Clock clock;
+    private final MajorityClock clock;
 
     /** The records of the previous process for the entries that the node applies again, without their commands. */
     private final Deque<ArchivedChange> earlier = new ArrayDeque<>();
 
     private @Nullable ArchivingMember member;
     private long sinceMillis;
-    private long offsetMillis;
+    private @Nullable Long offsetMillis;
     private long jumps;
     private boolean confirming;
 
@@ -50,15 +50,13 @@ final class ChangeTimes {
         }
     }
 
-    ChangeTimes(Clock clock) {
+    ChangeTimes(MajorityClock clock) {
         this.clock = clock;
-        this.sinceMillis = clock.epochMillis();
-        this.offsetMillis = sinceMillis - clock.nanoTime() / 1_000_000;
     }
 
     /** Takes a record that the buffer has at the start. */
     synchronized void recall(ArchivedChange change) {
-        if (change.timeMillis() != 0) {
+        if (!change.isFiller()) {
             earlier.add(new ArchivedChange(change.index(), 0, change.timeMillis(), Bytes.EMPTY, change.checksum()));
             if (earlier.size() > MAX_EARLIER) {
                 earlier.remove();
@@ -82,7 +80,7 @@ final class ChangeTimes {
         } else if (!isCurrent(term)) {
             sinceMillis = time;
         }
-        Period period = new Period(sinceMillis, time);
+        Period period = new Period(sinceMillis == 0 || time == 0 ? time : sinceMillis, time);
         sinceMillis = time;
         return period;
     }
@@ -110,6 +108,7 @@ final class ChangeTimes {
 
     /** Starts a barrier unless one runs. Call this several times in a second. */
     void confirm(ArchivingMember self) {
+        clock.update(self);
         synchronized (this) {
             member = self;
             now();
@@ -131,7 +130,7 @@ final class ChangeTimes {
             passEarlier(Long.MAX_VALUE);
             // The clock of the previous process can have been ahead. An idle cluster would keep that time.
             long millis = now();
-            sinceMillis = sinceMillis > millis + TOLERANCE_MILLIS ? millis : sinceMillis;
+            sinceMillis = millis != 0 && sinceMillis > millis + TOLERANCE_MILLIS ? millis : sinceMillis;
             confirmedNanos = startNanos;
             confirmedTerm = ledTerm;
         }
@@ -142,20 +141,25 @@ final class ChangeTimes {
     }
 
     private long now() {
+        if (!clock.isKnown()) {
+            return 0;
+        }
         long before = clock.nanoTime() / 1_000_000;
         long millis = clock.epochMillis();
         // A pause between the readings is not a jump.
         if (clock.nanoTime() / 1_000_000 - before < TOLERANCE_MILLIS / 4) {
-            long jump = millis - before - offsetMillis;
-            offsetMillis += jump;
+            long jump = offsetMillis == null ? 0 : millis - before - offsetMillis;
+            offsetMillis = millis - before;
             if (Math.abs(jump) > TOLERANCE_MILLIS) {
                 LOG.warn(
-                        "the clock has jumped by {} s. Use --revision to restore a moment near this time", jump / 1000);
+                        "the time of the cluster has jumped by {} s. Use --revision to restore a moment near this time",
+                        jump / 1000);
                 jumps++;
                 earlier.clear();
                 sinceMillis = millis;
             }
         }
+        sinceMillis = sinceMillis == 0 ? millis : sinceMillis;
         return millis;
     }
 }

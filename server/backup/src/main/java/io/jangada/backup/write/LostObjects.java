@@ -4,6 +4,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ParentLink;
+import io.jangada.backup.format.PrunedTimelines;
 import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.store.ObjectContent;
 import io.jangada.backup.store.ObjectStore;
@@ -21,7 +22,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -45,6 +45,9 @@ final class LostObjects {
 
     /** The moments of a timeline before this index are reported as lost. */
     private final Map<String, Long> reported = new HashMap<>();
+
+    /** The timelines that are pruned, or reported as lost. */
+    private final Set<String> missing = new HashSet<>();
 
     /** The objects of a timeline. {@code ends} has the last listed segment of each chain. */
     private record Contents(List<ArchiveObject> fulls, NavigableMap<Long, ArchiveObject> ends, long segments) {
@@ -84,7 +87,7 @@ final class LostObjects {
                 previous.put(timeline, contents);
                 // A timeline that has changed since the last check is being deleted, or its own cluster checks it.
                 boolean isSettled = contents.equals(before);
-                if (isSettled && !isDeleted(timeline, contents)) {
+                if (isSettled && (contents.segments > 0 || !contents.fulls.isEmpty())) {
                     checkChains(timeline, contents, points, sinceMillis);
                 }
                 if (isSettled || before == null) {
@@ -92,6 +95,7 @@ final class LostObjects {
                 }
             }
         }
+        checkTimelines(recorded, head.timeline());
         ends.forEach(end -> recordedEnds.remove(new ParentLink(end.timeline(), end.to())));
         for (ParentLink end : recordedEnds) {
             ArchivePoint point = end.point();
@@ -154,14 +158,27 @@ final class LostObjects {
                 && next.stream().anyMatch(segment -> segment.from().index() < point.index());
     }
 
-    /** Returns whether an operator has deleted the timeline. Empty folders and records of ends can remain. */
-    private boolean isDeleted(String timeline, Contents contents) throws IOException {
-        AtomicBoolean isEmpty = new AtomicBoolean(contents.segments == 0 && contents.fulls.isEmpty());
-        objects.list(ParentLink.folder(timeline), "", (name, bytes) -> {
-            isEmpty.set(false);
-            return false;
-        });
-        return isEmpty.get();
+    /** Reports each other timeline in these links that has no data, unless an operator has pruned it. */
+    private void checkTimelines(Set<ParentLink> links, String own) throws IOException {
+        for (String timeline : links.stream().map(ParentLink::parent).distinct().toList()) {
+            // A prune writes its record before it deletes the last object, so this order sees one of them.
+            if (!timeline.equals(own)
+                    && !missing.contains(timeline)
+                    && isEmpty(timeline, ArchiveObject.Kind.CHANGES)
+                    && isEmpty(timeline, ArchiveObject.Kind.FULL)) {
+                if (!PrunedTimelines.list(objects).contains(timeline)) {
+                    LOG.warn("{}", PrunedTimelines.describeLoss(timeline));
+                    losses.incrementAndGet();
+                }
+                missing.add(timeline);
+            }
+        }
+    }
+
+    private boolean isEmpty(String timeline, ArchiveObject.Kind kind) throws IOException {
+        List<ArchiveObject> first = new ArrayList<>();
+        ArchiveObject.list(objects, timeline, kind, 0, object -> !first.add(object));
+        return first.isEmpty();
     }
 
     private Contents list(String timeline, long beforeChain) throws IOException {

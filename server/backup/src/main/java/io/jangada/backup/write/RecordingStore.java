@@ -25,7 +25,7 @@ public final class RecordingStore extends ForwardingStateMachine<KvResponse> imp
     final KeyValueStore store;
     final ChangeBuffer buffer;
     final Disk disk;
-    final Clock clock;
+    final MajorityClock clock;
 
     public RecordingStore(KeyValueStore store, ArchiveSettings settings) throws IOException {
         this(store, settings, RealDisk.open(settings.folder()), Clock.SYSTEM);
@@ -35,8 +35,8 @@ public final class RecordingStore extends ForwardingStateMachine<KvResponse> imp
         super(store);
         this.store = store;
         this.disk = disk;
-        this.clock = clock;
-        this.buffer = new ChangeBuffer(settings, disk, clock, store.lastApplied());
+        this.clock = new MajorityClock(clock);
+        this.buffer = new ChangeBuffer(settings, disk, this.clock, store.lastApplied());
     }
 
     @Override

@@ -176,6 +176,11 @@ final class SegmentUpload {
 
         @Override
         public boolean accept(ArchivedChange change, ChangeTimes.Period before) throws IOException {
+            if (change.timeMillis() == 0) {
+                // The last changes must reach the archive even if no majority has answered since the start.
+                long millis = Math.max(1, last.timeMillis());
+                return accept(change.at(millis), new ChangeTimes.Period(millis, millis));
+            }
             if (bytes == 0) {
                 from = before.startAt(from);
             } else if (before.sinceMillis() != last.timeMillis()) {

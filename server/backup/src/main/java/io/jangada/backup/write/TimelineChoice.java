@@ -2,6 +2,7 @@ package io.jangada.backup.write;
 
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ParentLink;
+import io.jangada.backup.format.PrunedTimelines;
 import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.backup.store.ObjectContent;
@@ -60,6 +61,11 @@ final class TimelineChoice {
             }
         }
         cursors.values().retainAll(listed);
+        if (!facts.leads() && listed.stream().noneMatch(TimelineCursor::canContinue)) {
+            for (TimelineCursor cursor : listed) {
+                cursor.reconsider();
+            }
+        }
         return listed.stream()
                 .filter(cursor -> cursor.match() != TimelineCursor.Match.FOREIGN)
                 .max(Comparator.comparing(
@@ -128,7 +134,14 @@ final class TimelineChoice {
     }
 
     private void link(TimelineCursor current, long index) throws IOException {
-        Set<String> missing = new TreeSet<>(memory.parent == null ? Set.of() : Set.of(memory.parent.name()));
+        Set<String> missing = new TreeSet<>();
+        ParentLink parent = memory.parent;
+        // The cluster can have been restored from another archive. A link would report its parent as lost.
+        if (parent != null
+                && TimelineName.list(objects).stream()
+                        .anyMatch(name -> name.toString().equals(parent.parent()))) {
+            missing.add(parent.name());
+        }
         for (TimelineCursor other : cursors.values()) {
             ArchiveObject shared = other.shared();
             if (!other.equals(current) && shared != null && shared.to().index() <= index) {
@@ -174,7 +187,10 @@ final class TimelineChoice {
     /** Creates a timeline without segments, or returns such a one. */
     TimelineCursor create(ArchivingMember.Facts facts) throws IOException {
         long secret = secretOf(facts);
+        // A pruned timeline can leave empty folders. Its record would hide the loss of new objects there.
+        Set<String> pruned = PrunedTimelines.list(objects);
         TimelineCursor created = cursors.values().stream()
+                .filter(each -> !pruned.contains(each.timeline))
                 .filter(each ->
                         each.secret == secret && endOf(each) == 0 && each.match() != TimelineCursor.Match.FOREIGN)
                 .findFirst()

@@ -1,12 +1,17 @@
 package io.jangada.backup.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +64,7 @@ final class TimelineCursor {
         return shared;
     }
 
-    /** Returns whether the times of the newest segment contradict the clock of this member. */
+    /** Returns whether the times of the newest segment contradict the time of the cluster. */
     boolean clocksDiffer() {
         return clocksDiffer;
     }
@@ -108,6 +113,31 @@ final class TimelineCursor {
         }
     }
 
+    /**
+     * Accepts a foreign timeline again if its newest segment is on this member's branch. The leader can have passed a
+     * late upload of another history without seeing it.
+     */
+    void reconsider() throws IOException {
+        if (match != Match.FOREIGN || head == null) {
+            return;
+        }
+        Set<ArchivePoint> foreign = new HashSet<>(Set.of(head.to().link()));
+        AtomicReference<ArchiveObject> newest = new AtomicReference<>(head);
+        ArchiveObject.list(objects, timeline, ArchiveObject.Kind.CHANGES, head.to().index(), segment -> {
+            if (segment.isPoint() || foreign.contains(segment.from().link())) {
+                foreign.add(segment.to().link());
+            }
+            newest.set(segment);
+            return segment.to().index() <= source.lastApplied();
+        });
+        ArchiveObject last = requireNonNull(newest.get());
+        if (!foreign.contains(last.to().link())
+                && last.to().index() <= source.lastApplied()
+                && compare(last) == Match.PROVEN) {
+            written(last);
+        }
+    }
+
     private void list(long index) throws IOException {
         ArchiveObject.list(objects, timeline, ArchiveObject.Kind.CHANGES, index, segment -> {
             ahead = segment.to().index() > source.lastApplied();
@@ -127,7 +157,8 @@ final class TimelineCursor {
 
     private Match compare(ArchiveObject segment) throws IOException {
         ArchivePoint to = segment.to();
-        clocksDiffer = to.timeMillis() > source.clock.epochMillis() + ArchivePoint.TOLERANCE_MILLIS;
+        clocksDiffer = source.clock.isKnown()
+                && to.timeMillis() > source.clock.epochMillis() + ArchivePoint.TOLERANCE_MILLIS;
         Match withoutEvidence = segment.equals(memory.newest()) ? Match.PLAUSIBLE : Match.UNKNOWN;
         if (!source.buffer.covers(segment.from().index())) {
             return withoutEvidence;
@@ -163,7 +194,7 @@ final class TimelineCursor {
         return step == 0 || (step == 1 && next != null);
     }
 
-    /** Records a segment of this member. */
+    /** Records a segment with the changes of this member. */
     void written(ArchiveObject segment) {
         head = segment;
         shared = segment;

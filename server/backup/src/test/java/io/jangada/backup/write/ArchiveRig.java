@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -162,6 +163,11 @@ final class ArchiveRig implements AutoCloseable {
         @Override
         public CompletableFuture<?> readBarrier() {
             return CompletableFuture.completedFuture(0);
+        }
+
+        @Override
+        public CompletableFuture<Instant> groupTime() {
+            return CompletableFuture.completedFuture(Instant.now());
         }
 
         @Override

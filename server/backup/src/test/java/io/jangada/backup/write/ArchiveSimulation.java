@@ -16,8 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +51,11 @@ final class ArchiveSimulation implements Clock {
         DRILL,
         DISASTER,
         FAILED_RESTORE,
-        BROKEN_DOWNLOAD
+        BROKEN_DOWNLOAD,
+        /** An old image starts while the store hides the uploads after it, as a replica of a bucket can. */
+        FORK,
+        /** The first of three members has a wrong clock from its start, which also jumps. */
+        WRONG_CLOCK
     }
 
     /** The keys of age, the older pair first, and a folder for temporary files. */
@@ -80,6 +86,7 @@ final class ArchiveSimulation implements Clock {
 
     private final Duration fullInterval;
     private @Nullable SimulatedCluster image;
+    private long imageMillis;
 
     ArchiveSimulation(long seed, Fixture fixture) {
         this.chance = new SimRandom(seed);
@@ -91,7 +98,13 @@ final class ArchiveSimulation implements Clock {
         key = requiresKey || (has(Trouble.NEW_KEY) && chance.chance(0.7)) ? 0 : -1;
         retention = Duration.ofSeconds(chance.pick(List.of(0, 25, 35, 3_600)));
         fullInterval = Duration.ofSeconds(chance.pick(List.of(5, 12, 600)));
-        cluster = new SimulatedCluster(this, 1, chance.chance(0.3) ? 1 : 3);
+        if (has(Trouble.FORK)) {
+            troubles.add(Trouble.OLD_IMAGE);
+        }
+        if (has(Trouble.CLOCK_JUMP)) {
+            troubles.remove(Trouble.WRONG_CLOCK);
+        }
+        cluster = new SimulatedCluster(this, 1, chance.chance(0.3) && !has(Trouble.WRONG_CLOCK) ? 1 : 3);
     }
 
     boolean has(Trouble... any) {
@@ -147,6 +160,9 @@ final class ArchiveSimulation implements Clock {
     /** Throws an {@link AssertionError} at the first violation. */
     void run() throws IOException {
         trace(troubles + ", retention " + retention + ", full backups " + fullInterval);
+        if (has(Trouble.WRONG_CLOCK)) {
+            setWrongClock();
+        }
         for (Host host : cluster.hosts) {
             after(host.number == 3 && has(Trouble.LATE_MEMBER) ? chance.between(4_000, 20_000) : 0, host::start);
         }
@@ -159,10 +175,16 @@ final class ArchiveSimulation implements Clock {
         }
         // The alert about different clocks ends with the next segment.
         after(CHAOS_MILLIS + 15_000, () -> load(cluster));
+        if (has(Trouble.CLOCK_JUMP)) {
+            // A node keeps the time of a wrong majority until its next comparison, for up to 30 seconds.
+            after(CHAOS_MILLIS + 45_000, () -> load(cluster));
+        }
         // A leader looks for lost objects once in 60 intervals.
-        pass(CHAOS_MILLIS + (has(Trouble.LOST_OBJECT, Trouble.LYING_STORE) ? 80_000 : 28_000));
+        boolean loses = has(Trouble.LOST_OBJECT, Trouble.LYING_STORE, Trouble.FORK);
+        pass(CHAOS_MILLIS + (loses ? 80_000 : has(Trouble.CLOCK_JUMP) ? 58_000 : 28_000));
         checks.restoresAreExact(8);
         checks.archiveIsComplete();
+        checks.timesAreTrue();
         new LossChecks(this).run();
     }
 
@@ -209,7 +231,8 @@ final class ArchiveSimulation implements Clock {
             case EMPTIED_STORE -> bucket.objects.clear();
             case LOST_OBJECT -> loseObject();
             case CLOCK_JUMP -> jump(one, duration);
-            case OLD_IMAGE -> useImage();
+            case WRONG_CLOCK -> setWrongClock();
+            case OLD_IMAGE, FORK -> useImage(duration);
             case NEW_KEY -> changeKey();
             case FORGOTTEN_KEY -> forgetKey(hosts, duration);
             case DRILL, DISASTER -> restore(trouble == Trouble.DISASTER, duration);
@@ -260,11 +283,27 @@ final class ArchiveSimulation implements Clock {
         }
     }
 
-    private void useImage() throws IOException {
+    /** Two voters without an agreed time follow the earlier clock, so a slow one is outvoted only while all run. */
+    private void setWrongClock() {
+        boolean allRun = EnumSet.of(Trouble.WRONG_CLOCK, Trouble.FAILING_STORE, Trouble.SMALL_BUFFER)
+                .containsAll(troubles);
+        if (cluster.hosts.size() > 1) {
+            cluster.hosts.get(0).clockOffsetMillis =
+                    chance.pick(List.of(60_000L, 7_200_000L, 3_000_000_000L)) * (allRun && chance.chance(0.5) ? -1 : 1);
+        }
+    }
+
+    private void useImage(long duration) throws IOException {
         if (image == null || image.id != cluster.id) {
             image = cluster.image();
-
+            imageMillis = epochMillis();
         } else {
+            if (has(Trouble.FORK)) {
+                Map<String, SimulatedBucket.Stored> unseen = new TreeMap<>(bucket.objects);
+                unseen.values().removeIf(stored -> stored.millis() <= imageMillis);
+                bucket.objects.keySet().removeAll(unseen.keySet());
+                after(duration, () -> unseen.forEach(bucket.objects::putIfAbsent));
+            }
             replace(image);
             image = null;
         }

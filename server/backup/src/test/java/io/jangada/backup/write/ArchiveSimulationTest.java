@@ -45,6 +45,8 @@ final class ArchiveSimulationTest {
         long exact = 0;
         long refused = 0;
         long alerts = 0;
+        long forks = 0;
+        long lostTimelines = 0;
         for (long seed = from; seed < from + count; seed++) {
             ArchiveSimulation simulation = new ArchiveSimulation(seed, fixture);
             try {
@@ -57,11 +59,13 @@ final class ArchiveSimulationTest {
             }
             exact += simulation.checks.exact;
             refused += simulation.checks.refused;
+            forks += simulation.checks.forkRefusals;
+            lostTimelines += simulation.checks.lostTimelines;
             alerts += simulation.gapAlert ? 1 : 0;
         }
         failures.forEach(System.out::println);
         System.out.println(count + " seeds: " + exact + " exact and " + refused + " refused restores, " + alerts
-                + " seeds with an alert for a gap");
+                + " seeds with an alert for a gap, " + forks + " refused forks, " + lostTimelines + " lost timelines");
         assertThat(failures.size())
                 .as("failed seeds, such as %s", failures.stream().findFirst())
                 .isZero();
@@ -70,11 +74,17 @@ final class ArchiveSimulationTest {
             assertThat(exact).isGreaterThan(10 * count);
             assertThat(alerts).isLessThan(3 * count / 4);
         }
+        if (count >= 300) {
+            assertThat(List.of(forks, lostTimelines)).doesNotContain(0L);
+        }
     }
 
     @ParameterizedTest
     @ValueSource(
             longs = {
+                46,
+                421,
+                451,
                 5100076,
                 5100863,
                 5104659,

@@ -32,7 +32,7 @@ final class ChangeBufferTest {
                 new ArchiveSettings(
                         url, ArchiveKeys.NONE, any, any, any, folder.resolve("buffer"), 1 << 20, reserveBytes),
                 RealDisk.open(folder.resolve("buffer")),
-                Clock.SYSTEM,
+                new MajorityClock(Clock.SYSTEM),
                 applied);
     }
 

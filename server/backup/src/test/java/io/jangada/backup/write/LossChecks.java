@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ParentLink;
 import io.jangada.backup.read.ArchiveSpan;
 import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
@@ -31,6 +32,7 @@ final class LossChecks {
 
     void run() throws IOException {
         boolean keepsAll = world.retention.isZero() || world.retention.toMinutes() > 10;
+        loseTimelines();
         if (!keepsAll) {
             return;
         }
@@ -42,6 +44,31 @@ final class LossChecks {
             loseObjects();
         }
         world.gapAlert = alertOfFaults;
+    }
+
+    /** Deletes each timeline that the current one names as a parent, first without and then with a prune. */
+    private void loseTimelines() throws IOException {
+        Map<String, SimulatedBucket.Stored> all = Map.copyOf(objects);
+        try (BackupArchive archive = world.checks.open(ArchiveKeys.NONE)) {
+            // The report of an earlier fault would hide a missing one.
+            List<ParentLink> parents = reports(newLeader())
+                    ? List.of()
+                    : archive.named(head().timeline()).parents();
+            for (ParentLink link : parents) {
+                objects.keySet().removeIf(name -> name.startsWith(link.parent()));
+                if (!reports(newLeader())) {
+                    throw new AssertionError("no member reports the loss of the timeline " + link.parent());
+                }
+                objects.putAll(all);
+                archive.named(link.parent()).delete(world.bucket.forOperator(), world.checks);
+                if (reports(newLeader())) {
+                    throw new AssertionError("a member reports the pruned timeline " + link.parent());
+                }
+                objects.keySet().retainAll(all.keySet());
+                objects.putAll(all);
+                world.checks.lostTimelines++;
+            }
+        }
     }
 
     /** Overflows the buffers during an outage. Members that lose their buffers too start an unlinked timeline. */
@@ -105,7 +132,7 @@ final class LossChecks {
         return new LostObjects(world.bucket.withoutWrites(), world.settings(false), world);
     }
 
-    private boolean reports(LostObjects leader) throws IOException {
+    private ArchiveObject head() {
         String[] path = objects.entrySet().stream()
                 .filter(entry -> entry.getKey().contains("/changes/")
                         && entry.getValue().writer().equals(world.cluster))
@@ -113,7 +140,11 @@ final class LossChecks {
                 .orElseThrow()
                 .getKey()
                 .split("/");
-        ArchiveObject head = requireNonNull(ArchiveObject.parse(path[0], ArchiveObject.Kind.CHANGES, path[2]));
+        return requireNonNull(ArchiveObject.parse(path[0], ArchiveObject.Kind.CHANGES, path[2]));
+    }
+
+    private boolean reports(LostObjects leader) throws IOException {
+        ArchiveObject head = head();
         long before = leader.losses();
         leader.check(head);
         leader.check(head);

@@ -6,6 +6,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ParentLink;
+import io.jangada.backup.format.PrunedTimelines;
 import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.store.ObjectContent;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reports of a leader about chains that it does not write. */
 final class LostObjectsTest extends WithRigs {
@@ -76,20 +78,26 @@ final class LostObjectsTest extends WithRigs {
         assertThat(afterPrune.losses()).as("losses without the first record").isEqualTo(losses);
     }
 
-    @Test
-    void theDeletionOfAWholeTimelineIsNoLoss() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aMissingParentIsALossUntilItIsPruned(int ageDays) throws IOException {
         Archive archive = new Archive();
+        List<ArchiveObject> old = archive.chain(FOREIGN, 1, ageDays);
+        archive.member.objects.create(
+                ParentLink.folder(OWN) + new ParentLink(FOREIGN, old.get(4).to()).name(), ObjectContent.EMPTY);
         LostObjects leader = archive.leader();
-        for (ArchiveObject object : archive.chain(OLD, 1, 1)) {
+        for (ArchiveObject object : old) {
             leader.check(archive.head);
             archive.member.objects.delete(object.path());
         }
+        assertThat(leader.losses()).isZero();
 
-        assertThat(leader.losses() + archive.lossesOfANewLeader()).isZero();
-        archive.member.objects.create(ParentLink.folder(OLD) + ParentLink.MARKER, ObjectContent.EMPTY);
-        assertThat(archive.lossesOfANewLeader())
-                .as("losses if only the data is gone")
-                .isOne();
+        leader.check(archive.head);
+        assertThat(leader.losses()).isOne();
+        assertThat(archive.lossesOfANewLeader()).isOne();
+
+        PrunedTimelines.add(archive.member.objects, FOREIGN);
+        assertThat(archive.lossesOfANewLeader()).isZero();
     }
 
     private final class Archive {

@@ -15,8 +15,11 @@ import io.jangada.backup.write.ArchiveSimulation.Trouble;
 import io.jangada.backup.write.SimulatedHistory.Step;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +30,16 @@ final class RestoreChecks implements ReplayReport {
     /** The documented accuracy of times. */
     private static final long TOLERANCE_MILLIS = 2_000;
 
+    private static final Pattern TIME = Pattern.compile("(\\d{4})(\\d\\d)(\\d\\dT\\d\\d)(\\d\\d)(\\d\\d)\\.?(\\d{3})Z");
+    private static final Pattern BRANCH = Pattern.compile("\\S+@\\S+");
+
     int exact;
     int refused;
+
+    /** The number of refusals because of a fork inside a timeline. */
+    int forkRefusals;
+
+    int lostTimelines;
 
     /** True if a slow clock may have been corrected between two starts. That looks like a long downtime. */
     boolean startsHideJumps;
@@ -37,7 +48,6 @@ final class RestoreChecks implements ReplayReport {
     long replacedMillis;
 
     private final ArchiveSimulation world;
-    private boolean warnedOfFork;
 
     RestoreChecks(ArchiveSimulation world) {
         this.world = world;
@@ -49,7 +59,6 @@ final class RestoreChecks implements ReplayReport {
     }
 
     private Step restore(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal goal) throws IOException {
-        warnedOfFork = false;
         try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, this)) {
             // A timeline that has lost all its marks looks like one of release 0.4.0, whose plan has a warning.
             boolean losesMarks = world.has(Trouble.LYING_STORE, Trouble.LOST_OBJECT);
@@ -110,20 +119,53 @@ final class RestoreChecks implements ReplayReport {
             check.accept(got);
             exact++;
         } catch (ArchiveException e) {
+            isFork(e);
             refused++;
         }
     }
 
     private void requireLatest(Step got) {
-        world.bucket.objects.forEach((name, stored) -> {
-            boolean isReplaced = warnedOfFork && isHiddenFromImage(stored) && got.millis > stored.millis();
-            require(isReplaced || got.includes(stored.step()), "the latest moment lacks archived changes", name);
-        });
+        world.bucket.objects.forEach((name, stored) ->
+                require(got.includes(stored.step()), "the latest moment lacks archived changes", name));
     }
 
-    /** The manual states this limit: an old image continues the timeline from the end that it sees. */
-    private boolean isHiddenFromImage(SimulatedBucket.Stored stored) {
-        return world.has(Trouble.OLD_IMAGE) && world.bucket.hidden.contains(stored);
+    /** Checks that no name has the time of one wrong clock. */
+    void timesAreTrue() {
+        if (!world.has(Trouble.CLOCK_JUMP)) {
+            world.bucket.objects.forEach((name, stored) -> TIME.matcher(name).results().forEach(found -> {
+                long millis = Instant.parse(TIME.matcher(found.group()).replaceAll("$1-$2-$3:$4:$5.$6Z"))
+                        .toEpochMilli();
+                require(
+                        millis >= ArchiveSimulation.START_MILLIS - TOLERANCE_MILLIS
+                                && millis <= stored.millis() + TOLERANCE_MILLIS,
+                        "a name has a wrong time",
+                        name);
+            }));
+        }
+    }
+
+    /** Follows the advice after a fork: one of the branches must have this state. */
+    private void requireBranchWith(Step last, BackupArchive archive, ArchiveException refusal) throws IOException {
+        List<Step> branches = new ArrayList<>();
+        for (Matcher found = BRANCH.matcher(String.valueOf(refusal.getMessage())); found.find(); ) {
+            ArchiveTimeline branch = archive.named(found.group());
+            if (branch.isComplete() && requireNonNull(branch.end()).revision() == last.revision) {
+                branches.add(restore(archive, branch, RestoreGoal.LATEST));
+            }
+        }
+        require(branches.contains(last), "no branch has the running cluster", refusal.getMessage());
+    }
+
+    private boolean isFork(ArchiveException refusal) {
+        boolean isFork = String.valueOf(refusal.getMessage()).contains("has forked");
+        require(!isFork || mayFork(), "a refusal without a fork", refusal.getMessage());
+        forkRefusals += isFork ? 1 : 0;
+        return isFork;
+    }
+
+    /** If the time of the majority goes back across a gap, the archive looks like a fork. */
+    private boolean mayFork() {
+        return world.has(Trouble.OLD_IMAGE, Trouble.CLOCK_JUMP);
     }
 
     private void requireTime(Step got, long millis) {
@@ -137,8 +179,7 @@ final class RestoreChecks implements ReplayReport {
                                 && world.bucket.objects.values().stream()
                                         .noneMatch(stored -> stored.millis() < millis
                                                 && !stored.writer().isDrill
-                                                && stored.step().includes(next)
-                                                && !isHiddenFromImage(stored)),
+                                                && stored.step().includes(next)),
                         "a time gives an older state",
                         next);
             }
@@ -148,7 +189,7 @@ final class RestoreChecks implements ReplayReport {
     /** Checks the state of a member that reports no lag. It notices lost objects only later. */
     void isArchived(Step step) {
         require(
-                world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT)
+                world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT, Trouble.FORK)
                         || world.bucket.objects.descendingMap().values().stream()
                                 .anyMatch(stored -> stored.step().includes(step)),
                 "a member without a lag has a change that the archive lacks",
@@ -191,7 +232,9 @@ final class RestoreChecks implements ReplayReport {
             ArchiveTimeline timeline = forks || losesObjects || (alert && mayLose)
                     ? archive.named(written.get(0))
                     : archive.timelineOf(RestoreGoal.LATEST, 0);
-            require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
+            if (!restoresWithoutChoice(archive, timeline, last)) {
+                return;
+            }
             // A wrong clock causes an alert, but must not cause a loss.
             if (!(alert && (mayLose || world.has(Trouble.OLD_IMAGE)))) {
                 // The alert for another timeline takes longer. LossChecks requires it.
@@ -205,6 +248,20 @@ final class RestoreChecks implements ReplayReport {
             }
         } catch (ArchiveException e) {
             throw new AssertionError("a restore fails without an alert: " + e.getMessage(), e);
+        }
+    }
+
+    private boolean restoresWithoutChoice(BackupArchive archive, ArchiveTimeline timeline, Step last)
+            throws IOException {
+        try {
+            require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
+            return true;
+        } catch (ArchiveException e) {
+            if (!isFork(e)) {
+                throw e;
+            }
+            requireBranchWith(last, archive, e);
+            return false;
         }
     }
 
@@ -247,11 +304,10 @@ final class RestoreChecks implements ReplayReport {
     @Override
     public void warn(String warning) {
         if (warning.contains("has forked")) {
-            require(world.has(Trouble.OLD_IMAGE), "a warning without a fork", warning);
-            warnedOfFork = true;
+            require(mayFork(), "a warning without a fork", warning);
         } else if (warning.contains("has lost the segment")) {
             require(
-                    world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT),
+                    world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT, Trouble.FORK),
                     "a warning without a loss",
                     warning);
         }

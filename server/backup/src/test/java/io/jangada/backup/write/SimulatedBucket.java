@@ -54,9 +54,6 @@ class SimulatedBucket implements ObjectStore {
     /** True if a write has arrived after the loss of its cluster, and so after a restore. */
     boolean wroteAfterLoss;
 
-    /** The objects of a lost cluster that the store has hidden from its successor. */
-    final Set<Stored> hidden = new HashSet<>();
-
     private final ArchiveSimulation world;
 
     SimulatedBucket(ArchiveSimulation world) {
@@ -95,8 +92,6 @@ class SimulatedBucket implements ObjectStore {
             int slash = name.indexOf('/', folder.length());
             if (stored.millis() <= newestMillis) {
                 page.put(name.substring(folder.length(), slash < 0 ? name.length() : slash + 1), stored.bytes().length);
-            } else if (stored.writer().hosts.isEmpty()) {
-                hidden.add(stored);
             }
         });
         for (Map.Entry<String, Integer> entry : page.entrySet()) {
@@ -115,6 +110,27 @@ class SimulatedBucket implements ObjectStore {
             @Override
             public boolean create(String name, ObjectContent content) {
                 return true;
+            }
+
+            @Override
+            public void list(String folder, String after, Visitor visitor) throws IOException {
+                SimulatedBucket.this.list(folder, after, visitor);
+            }
+        };
+    }
+
+    /** Returns the view of {@code jangada backup prune}. */
+    ObjectStore forOperator() {
+        return new SimulatedBucket(world) {
+            @Override
+            public boolean create(String name, ObjectContent content) {
+                Stored record = new Stored(Bytes.EMPTY, world.history.root, world.cluster, 0);
+                return SimulatedBucket.this.objects.putIfAbsent(name, record) == null;
+            }
+
+            @Override
+            public void delete(String name) {
+                SimulatedBucket.this.objects.remove(name);
             }
 
             @Override
@@ -173,7 +189,6 @@ class SimulatedBucket implements ObjectStore {
             world.trace("member " + member.host.number + " writes " + name);
             if (member.cluster.hosts.isEmpty()) {
                 wroteAfterLoss = true;
-                hidden.add(stored);
             }
             if (name.contains("/full/")) {
                 firstFullMillis.putIfAbsent(name.split("/")[0], world.epochMillis());

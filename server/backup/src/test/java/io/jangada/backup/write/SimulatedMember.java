@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,11 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
     @Override
     public CompletableFuture<?> readBarrier() {
         return node.readBarrier();
+    }
+
+    @Override
+    public CompletableFuture<Instant> groupTime() {
+        return node.groupTime();
     }
 
     @Override

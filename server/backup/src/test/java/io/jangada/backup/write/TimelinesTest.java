@@ -3,6 +3,7 @@ package io.jangada.backup.write;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ParentLink;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -98,7 +100,7 @@ final class TimelinesTest extends WithRigs {
     }
 
     @Test
-    void aForkInsideATimelineIsReported() throws IOException {
+    void aForkInsideATimelineNeedsTheChoiceOfABranch() throws IOException {
         ArchiveRig original = rig();
         RigMember old = original.leader();
         original.put("key", "lost");
@@ -116,15 +118,34 @@ final class TimelinesTest extends WithRigs {
         leader.awaitArchived();
         Files.move(unlisted, upload);
 
-        image.assertComplete(1);
-        assertThat(image.warnings).hasSize(2).allMatch(warning -> warning.contains("has forked"));
+        assertThat(image.verify(image.timeline()).problems()).isEmpty();
+        assertThat(image.warnings).singleElement().asString().contains("has forked");
+        assertThat(statesOfTheBranches(image)).containsExactlyInAnyOrder(original.currentHash(), image.currentHash());
         try (BackupArchive archive = image.open()) {
-            assertThat(archive.timelineOf(RestoreGoal.LATEST, 0)).isEqualTo(archive.newest());
+            assertThatThrownBy(() -> archive.timelineOf(RestoreGoal.LATEST, 0)).hasMessageContaining("has forked");
+            assertThat(archive.timelineOf(RestoreGoal.ofRevision(1), 0)).isEqualTo(archive.newest());
+            assertThatThrownBy(() -> archive.named("@1")).hasMessageContaining("names no branch");
         }
     }
 
+    /** Follows the advice of a refused restore. */
+    private static List<Long> statesOfTheBranches(ArchiveRig rig) throws IOException {
+        Throwable refusal = catchThrowable(() -> rig.restore(rig.timeline(), RestoreGoal.LATEST));
+        assertThat(refusal).hasMessageContaining("has forked");
+        List<Long> states = new ArrayList<>();
+        try (BackupArchive archive = rig.open()) {
+            for (String word : String.valueOf(refusal.getMessage()).split(" ")) {
+                if (word.contains("@")) {
+                    assertThat(archive.named(word).choice()).isEqualTo(word);
+                    states.add(rig.restore(archive.named(word), RestoreGoal.LATEST));
+                }
+            }
+        }
+        return states;
+    }
+
     @Test
-    void aRestoreWarnsOfARecordedEndThatAnOldImageHasReplaced() throws IOException {
+    void aRecordedEndThatAnOldImageHasReplacedIsAFork() throws IOException {
         ArchiveRig original = rig();
         RigMember old = original.leader();
         original.put("key", "lost");
@@ -143,8 +164,8 @@ final class TimelinesTest extends WithRigs {
         image.put("key", "new");
         leader.awaitArchived();
 
-        assertThat(image.restore(image.timeline(), RestoreGoal.LATEST)).isEqualTo(image.currentHash());
-        assertThat(image.warnings).singleElement().asString().contains("has lost the segment that ends at " + end.to());
+        assertThat(statesOfTheBranches(image)).containsExactly(image.currentHash());
+        assertThat(image.warnings).first().asString().contains("has lost the segment that ends at " + end.to());
     }
 
     /** The branches differ only in a role, so the image accepts the original's start of the next timeline. */
@@ -187,7 +208,8 @@ final class TimelinesTest extends WithRigs {
             ArchiveTimeline mixed = archive.newest();
             assertThat(image.restore(mixed, RestoreGoal.LATEST)).isNotIn(original.currentHash(), image.currentHash());
             assertThatThrownBy(() -> archive.timelineOf(RestoreGoal.LATEST, 0))
-                    .hasMessageContainingAll("can mix", "--timeline " + mixed.name());
+                    .hasMessageContainingAll("has forked", mixed.name() + " up to");
+            assertThat(image.warnings).anyMatch(warning -> warning.contains("can mix"));
             assertThat(archive.timelineOf(RestoreGoal.ofIndex(1), 0)).isNotEqualTo(mixed);
         }
     }

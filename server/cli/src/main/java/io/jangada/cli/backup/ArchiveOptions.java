@@ -23,7 +23,8 @@ public final class ArchiveOptions {
     @Option(
             names = "--timeline",
             paramLabel = "NAME",
-            description = "The history of one cluster, if the archive has several. A unique part of its name suffices.")
+            description = "The history of one cluster, if the archive has several. A unique part of its name suffices."
+                    + " NAME@ID selects one branch of a timeline that has forked.")
     private @Nullable String timeline;
 
     boolean isGiven() {

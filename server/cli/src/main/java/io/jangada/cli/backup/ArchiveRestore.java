@@ -65,7 +65,7 @@ public final class ArchiveRestore {
             String others = config.members().size() == 1
                     ? ""
                     : System.lineSeparator() + "Members with different states reject each other. Restore the"
-                            + " others with: --timeline " + plan.timeline().name() + " --index "
+                            + " others with: --timeline " + plan.timeline().choice() + " --index "
                             + state.reached().index()
                             + (bump.isNone()
                                     ? " --keep-revision"

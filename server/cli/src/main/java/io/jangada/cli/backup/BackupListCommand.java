@@ -2,6 +2,7 @@ package io.jangada.cli.backup;
 
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ParentLink;
+import io.jangada.backup.format.PrunedTimelines;
 import io.jangada.backup.read.ArchiveSpan;
 import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
@@ -12,6 +13,7 @@ import io.jangada.server.command.VersionText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -51,14 +53,19 @@ public final class BackupListCommand implements Callable<Integer> {
                     : List.of(archive.named(options.timelineName()));
             shown.forEach(timeline -> print(
                     timeline, archive.isContinued(timeline), spec.commandLine().getOut()));
-            return shown.stream().allMatch(timeline -> timeline.damage().isEmpty()) ? ExitCode.OK : ExitCode.FAILED;
+            Set<String> missing = options.timelineName().isEmpty() ? archive.missingTimelines() : Set.of();
+            for (String name : missing) {
+                spec.commandLine().getOut().println("Damage: " + PrunedTimelines.describeLoss(name) + ".");
+            }
+            boolean intact = shown.stream().allMatch(timeline -> timeline.damage().isEmpty());
+            return intact && missing.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         } catch (IOException e) {
             throw ArchiveSession.failure(e);
         }
     }
 
     private static void print(ArchiveTimeline timeline, boolean isContinued, PrintWriter out) {
-        out.println("Timeline " + timeline.name() + ":");
+        out.println("Timeline " + timeline.choice() + ":");
         TextTable table = new TextTable("", "from", "to", "revisions", "full backups", "size", "encrypted");
         ArchivePoint before = null;
         for (ArchiveSpan span : timeline.spans()) {

@@ -1,5 +1,6 @@
 package io.jangada.cli.backup;
 
+import io.jangada.backup.format.PrunedTimelines;
 import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.store.ArchiveException;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "prune",
         mixinStandardHelpOptions = true,
         versionProvider = VersionText.class,
-        description = "Deletes the old timeline that --timeline names. It needs no key.",
+        description = "Deletes the old timeline that --timeline names, or accepts its loss. It needs no key.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:success",
@@ -65,7 +66,13 @@ public final class BackupPruneCommand implements Callable<Integer> {
                         new ConfigException("Cannot use --backup-interval " + interval + ". Use a time such as 10s."));
         try (BackupArchive archive = options.open(url);
                 ObjectStore objects = archive.url().open(DiskRoom.ANY)) {
+            if (archive.missingTimelines().contains(options.timelineName())) {
+                return acceptLoss(objects, options.timelineName());
+            }
             ArchiveTimeline timeline = archive.named(options.timelineName());
+            if (timeline.isBranch()) {
+                throw new ConfigException("Cannot delete one branch. Name a whole timeline, without '@'.");
+            }
             String text = "the timeline " + timeline.name() + ", which ends at " + timeline.end();
             if (!timeline.spans().isEmpty()
                     && archive.timelines().stream()
@@ -88,6 +95,15 @@ public final class BackupPruneCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw ArchiveSession.failure(e);
         }
+    }
+
+    private int acceptLoss(ObjectStore objects, String timeline) throws IOException {
+        if (!confirmed) {
+            throw new ArchiveException("the timeline " + timeline + " is missing. Add --yes to accept its loss");
+        }
+        PrunedTimelines.add(objects, timeline);
+        spec.commandLine().getOut().println("Recorded the deletion of the timeline " + timeline + ".");
+        return ExitCode.OK;
     }
 
     /** A running cluster moves the end of its timeline in each interval, even if it is idle or its clock is wrong. */

@@ -251,6 +251,11 @@ final class ArchiveCommandsTest {
         assertThat(LocalCommand.run("backup", "verify", url(), "--all").output())
                 .containsSubsequence(
                         "Timeline ", "restored is revision 6 ", "Timeline ", "restored is revision 1000000003 ");
+        pruneTheCopy(names);
+    }
+
+    private void pruneTheCopy(List<String> names) throws IOException {
+        acceptLoss(names.get(0).replace("--timeline=", ""));
         assertThat(LocalCommand.run("backup", "prune", url(), names.get(0), "--yes")
                         .output())
                 .contains("it has the newest moment");
@@ -263,6 +268,18 @@ final class ArchiveCommandsTest {
                         .output())
                 .contains("no other one has a latest moment");
         assertThat(restore("fourth")).contains("Restored revision 6 ");
+    }
+
+    /** Removes a parent, follows the advice, and puts the parent back. */
+    private void acceptLoss(String timeline) throws IOException {
+        Path stored = Path.of(url().substring("file:".length()), timeline);
+        Path moved = Files.move(stored, folder.resolve("moved"));
+        ChildProcess.Finished list = LocalCommand.run("backup", "list", url());
+        assertThat(list.exitCode()).isOne();
+        assertThat(list.output()).contains("'jangada backup prune URL --timeline " + timeline + " --yes'");
+        succeed("backup", "prune", url(), "--timeline", timeline, "--yes");
+        succeed("backup", "list", url());
+        Files.move(moved, stored);
     }
 
     @Test
