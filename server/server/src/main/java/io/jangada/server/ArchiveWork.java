@@ -9,6 +9,7 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Alarm;
 import io.jangada.server.cluster.ClusterView;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,11 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, ClusterView view, long
     @Override
     public CompletableFuture<?> readBarrier() {
         return node.readBarrier();
+    }
+
+    @Override
+    public CompletableFuture<Instant> groupTime() {
+        return node.groupTime();
     }
 
     @Override

@@ -67,7 +67,7 @@ public final class ArchiveRestore {
             String others = config.members().size() == 1
                     ? ""
                     : System.lineSeparator() + "Members with different states reject each other. Restore the"
-                            + " others with: --timeline " + plan.timeline().name() + " --index "
+                            + " others with: --timeline " + plan.timeline().choice() + " --index "
                             + state.reached().index()
                             + (keepsRevision ? " --keep-revision" : "");
             return new Result(
