@@ -2,6 +2,7 @@ package io.jangada.verify.history;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Instant;
 import io.jangada.server.cluster.Writes;
 import java.time.InstantSource;
 import java.util.Random;
