@@ -409,7 +409,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
     /**
      * Returns the heap that the keys with their versions, the leases, alarms, users and roles take. Each key counts
      * with its deletion, so only a compaction lowers it, and no deletion raises it. Stop proposing additions when it
-     * reaches {@link #maxIndexBytes}. Thread-safe.
+     * reaches the limit of the {@link #memory}. Thread-safe.
      */
     public long indexBytes() {
         return writer.indexBytes();
@@ -441,11 +441,6 @@ public final class KeyValueStore implements StateMachine<KvResponse>, WithoutEpo
     /** Runs an action on the thread of the first read that finds damaged data, or at once if one has. */
     public void whenDamaged(Consumer<EngineException> action) {
         generations.whenDamaged(action);
-    }
-
-    /** Returns 45 % of the heap above 16 MiB. The rest is for requests and the log. */
-    public static long maxIndexBytes() {
-        return IndexMemory.ofThisProcess().limitBytes();
     }
 
     /** Returns a hash of the applied state, which is equal on all nodes. Reads all data. Thread-safe. */

@@ -24,6 +24,7 @@ import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.Permission;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.TxnRequest;
+import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.kv.watch.Watch;
 import io.jangada.server.TestMember;
 import io.jangada.server.net.ServerError;
@@ -80,9 +81,9 @@ class IndexQuotaTest {
     void theLimitIsTheSmallestOfTheOwnHeapAndTheAnnouncementsOfOthers() {
         assertThat(quota.limitBytes()).isBetween((long) LIMIT, LIMIT + 20L);
         announce("level=3");
-        assertThat(quota.limitBytes()).isEqualTo(KeyValueStore.maxIndexBytes());
-        announceLimit(2 * KeyValueStore.maxIndexBytes());
-        assertThat(quota.limitBytes()).isEqualTo(KeyValueStore.maxIndexBytes());
+        assertThat(quota.limitBytes()).isEqualTo(IndexMemory.ofThisProcess().limitBytes());
+        announceLimit(2 * IndexMemory.ofThisProcess().limitBytes());
+        assertThat(quota.limitBytes()).isEqualTo(IndexMemory.ofThisProcess().limitBytes());
     }
 
     @Test

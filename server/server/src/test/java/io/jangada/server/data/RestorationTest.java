@@ -9,6 +9,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
@@ -126,7 +127,7 @@ class RestorationTest {
 
     @Test
     void dataBeyondThisHeapGetsAWarningWithASetting() {
-        long limit = KeyValueStore.maxIndexBytes();
+        long limit = IndexMemory.ofThisProcess().limitBytes();
         assertThat(new MemoryNeed(limit - 1, 0).warnings()).isEmpty();
         assertThat(new MemoryNeed(limit, limit).warnings())
                 .singleElement()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.DeleteRangeResponse;
 import io.jangada.etcd.rpc.PutRequest;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Fills the disks until writes are rejected. After clients delete and compact data, writes must be accepted again,
+ * Fills the disks until writes are rejected. After clients delete data, writes must be accepted again,
  * without a restart and without other help.
  */
 @Tag("slow")
@@ -60,7 +59,7 @@ final class FreedSpaceTest {
 
     @Test
     @Timeout(value = 300, unit = TimeUnit.SECONDS)
-    void clientsFreeAFullDiskByDeletingAndCompacting() {
+    void clientsFreeAFullDiskByDeleting() {
         try {
             for (int node = 1; node <= 3; node++) {
                 disks.add(Mount.small(folder.resolve("n" + node), DISK_MEGABYTES));
@@ -68,7 +67,7 @@ final class FreedSpaceTest {
             try (RealCluster cluster = RealCluster.start(3, folder);
                     MemberChannels channels = new MemberChannels(cluster.endpoints())) {
                 fill(cluster, channels);
-                deleteAndCompact(cluster, channels);
+                deleteAll(cluster, channels);
                 Waiting.until(
                         "writes are accepted again",
                         RELIEF_LIMIT,
@@ -98,7 +97,7 @@ final class FreedSpaceTest {
                 refusal = put(channels, 0);
             }
             assertThat(refusal.getDescription()).contains("database space exceeded");
-            deleteAndCompact(cluster, channels);
+            deleteAll(cluster, channels);
             Waiting.until(
                     "writes are accepted again",
                     RELIEF_LIMIT,
@@ -175,7 +174,7 @@ final class FreedSpaceTest {
     }
 
     /** Sends requests to all members, because the leader must accept both its own and forwarded ones. */
-    private void deleteAndCompact(RealCluster cluster, MemberChannels channels) {
+    private void deleteAll(RealCluster cluster, MemberChannels channels) {
         long deleted = 0;
         for (int from = 0; from < next; from += KEYS_PER_DELETION) {
             int member = from / KEYS_PER_DELETION % disks.size();
@@ -185,11 +184,6 @@ final class FreedSpaceTest {
                             .setRangeEnd(key(from + KEYS_PER_DELETION))
                             .build());
             deleted += response.getDeleted();
-            channels.kv((member + 1) % disks.size(), CALL_LIMIT)
-                    .compact(CompactionRequest.newBuilder()
-                            .setRevision(response.getHeader().getRevision())
-                            .setPhysical(true)
-                            .build());
         }
         assertThat(deleted).as(() -> report(cluster)).isGreaterThan(20);
         System.out.println("FreedSpaceTest: deleted " + deleted + " MiB; usable: "

@@ -261,8 +261,9 @@ class ConsolePageTest {
         tab.press("header", "Cluster");
         tab.awaitText("#index", " %");
         tab.await("Promise.all([import('./members.js'), fetch('/metrics').then(answer => answer.text())])"
-                + ".then(([{cluster: {index}}, text]) => [index.bytes, index.limitBytes].join() === ['', '_limit']"
-                + ".map(name => Number(text.match(`\\njangada_index_memory${name}_bytes (.*)`)[1])).join())");
+                + ".then(([{cluster: {index}}, text]) => [index.bytes, index.limitBytes].join() ==="
+                + " ['live', 'memory_limit']"
+                + ".map(name => Number(text.match(`\\njangada_index_${name}_bytes (.*)`)[1])).join())");
         assertThat(tab.text("#banner")).isEmpty();
         tab.evaluate("(window.real = fetch, window.fetch = (url, options) => real(url, options).then(async answer =>"
                 + " url.endsWith('/cluster')"

@@ -35,10 +35,12 @@ record IndexFiller(MemberChannels channels, List<Integer> members, List<Shape> s
     void run() {
         for (int step = 0; !Thread.currentThread().isInterrupted(); step++) {
             try {
-                // Some shapes add little to the index, so each client ends with short keys.
+                // Some shapes add little or no live data, so each client ends with short keys.
                 Shape shape = shapes.get(random.nextInt(shapes.size()));
                 boolean slow = shape == Shape.LARGE_VALUES || shape == Shape.LISTS;
-                write(slow && step > 12 ? Shape.SHORT_KEYS : shape, members.get(random.nextInt(members.size())));
+                boolean history = shape == Shape.VERSIONS || shape == Shape.DELETIONS;
+                boolean enough = (slow && step > 12) || (history && step > 200);
+                write(enough ? Shape.SHORT_KEYS : shape, members.get(random.nextInt(members.size())));
             } catch (StatusRuntimeException e) {
                 // Other errors are those of elections and of limits, after which clients continue.
                 if ("etcdserver: mvcc: database space exceeded"
