@@ -2,7 +2,6 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
@@ -10,6 +9,7 @@ import io.jangada.api.Observation;
 import io.jangada.api.Protection;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.internal.MemberReports;
+import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;

@@ -2,7 +2,6 @@ package io.jangada.spring;
 
 import static io.jangada.spring.BuilderSettings.nonBlank;
 
-import org.jspecify.annotations.Nullable;
 import io.jangada.MemberList;
 import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -210,7 +210,8 @@ final class CoordinationAutoConfiguration {
     static final class Boot3Health {
         @Bean(INDICATOR)
         @ConditionalOnMissingBean(name = INDICATOR)
-        org.springframework.boot.actuate.health.HealthIndicator indicator(Coordination coordination, ObjectProvider<SkippedJobs> jobs) {
+        org.springframework.boot.actuate.health.HealthIndicator indicator(
+                Coordination coordination, ObjectProvider<SkippedJobs> jobs) {
             return JangadaHealthAutoConfiguration.Boot3Indicator.of(() -> health(coordination, jobs.getIfAvailable()));
         }
     }

@@ -1,7 +1,5 @@
 package io.jangada.spring;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import io.jangada.api.error.RaftException;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.SharedMap;
@@ -9,9 +7,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

@@ -69,12 +69,15 @@ final class ShedLockAdapterTest {
             Duration atMost = Duration.ofSeconds(1);
             Outcomes.until(() -> provider.lock(new LockConfiguration(ClockProvider.now(), "b", atMost, Duration.ZERO))
                     .isPresent());
-            assertThat(CoordinationAutoConfiguration.health(old, provider).details().get("skippedUntil"))
+            assertThat(CoordinationAutoConfiguration.health(old, provider)
+                            .details()
+                            .get("skippedUntil"))
                     .asString()
                     .startsWith("{a=");
             old.endWait();
             assertThat(provider.lock(job("a", Duration.ZERO))).isPresent();
-            assertThat(CoordinationAutoConfiguration.health(old, provider).details()).doesNotContainKey("skippedUntil");
+            assertThat(CoordinationAutoConfiguration.health(old, provider).details())
+                    .doesNotContainKey("skippedUntil");
         }
     }
 

@@ -118,9 +118,11 @@ class CertsCommandTest {
             List<String> words = Stream.of(line.strip().split(" "))
                     .map(word -> word.matches("certs/.*|.*\\.secret") ? folder.resolveSibling(word) + "" : word)
                     .toList();
-            String[] arguments = words.stream().skip(line.contains(" certs ") ? 2 : 1).toArray(String[]::new);
+            String[] arguments =
+                    words.stream().skip(line.contains(" certs ") ? 2 : 1).toArray(String[]::new);
             if (words.get(0).equals("jangada")) {
-                assertThat(line.contains(" certs ") ? certs(arguments) : run(arguments)).isZero();
+                assertThat(line.contains(" certs ") ? certs(arguments) : run(arguments))
+                        .isZero();
             } else if (words.get(0).equals("--cacert")) {
                 credentials = words;
             } else {
@@ -134,8 +136,10 @@ class CertsCommandTest {
         JangadaServer server = JangadaServer.start(config(flags, "127.0.0.1"), new TestCluster.Ready(ready));
         try (server) {
             assertThat(ready.await(1, TimeUnit.MINUTES)).isTrue();
-            assertThat(run(Stream.concat(get.stream(), credentials.stream()).toArray(String[]::new))).isZero();
-            Stream<String> stranger = Stream.concat(get.stream(), credentials.stream().limit(2));
+            assertThat(run(Stream.concat(get.stream(), credentials.stream()).toArray(String[]::new)))
+                    .isZero();
+            Stream<String> stranger =
+                    Stream.concat(get.stream(), credentials.stream().limit(2));
             assertThat(run(stranger.toArray(String[]::new))).isNotZero();
             InetSocketAddress peer = InetSocketAddress.createUnresolved("127.0.0.1", ports.get(1));
             assertThatThrownBy(() -> MemberLookup.ask(peer, "127.0.0.1:1", PeerTls.withoutAuthentication()))

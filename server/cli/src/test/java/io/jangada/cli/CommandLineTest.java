@@ -235,8 +235,7 @@ class CommandLineTest {
             succeeds("transfer", both, "n2");
             assertThat(out.toString()).containsPattern("(n2 \\([0-9a-f]+\\) is the leader now\\.\\R){2}");
             assertThat(run("transfer", "--endpoints=" + cluster.endpoint(0))).isEqualTo(ExitCode.FAILED);
-            assertThat(err.toString())
-                    .contains("not leader", "Name the leader, or all members, with --endpoints");
+            assertThat(err.toString()).contains("not leader", "Name the leader, or all members, with --endpoints");
         }
     }
 

@@ -100,9 +100,7 @@ class SharedSettingsTest {
             assertThat(folder.toFile().list()).containsExactly("a.yaml");
 
             Files.writeString(file, output);
-            assertThat(run("server", "--check", "--config=" + file))
-                    .as(output)
-                    .isZero();
+            assertThat(run("server", "--check", "--config=" + file)).as(output).isZero();
             assertThat(run("server", "--check", "--config=" + file, "--log-level=loud"))
                     .isEqualTo(ExitCode.USAGE);
             String token = "--auth-token=jwt,sign-method=HS256,priv-key=" + folder.resolve("missing");

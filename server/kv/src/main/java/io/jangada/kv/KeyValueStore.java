@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.model.Lease;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
@@ -20,6 +19,7 @@ import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.kv.model.RecoveryRequest;
@@ -84,10 +84,8 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
                 new WatchGrace(() -> watches().skipToNextEvents(), nanoClock));
         this.responses = new DeferredResponses(generations);
         this.leases = new LeaseTimes(nanoClock);
-        this.watches = new Watches(
-                generations::tryAcquire,
-                threads.watches(),
-                () -> tables.restore().epochRevision());
+        this.watches = new Watches(generations::tryAcquire, threads.watches(), () -> tables.restore()
+                .epochRevision());
         this.history = new StoreHistory(generations, nanoClock);
         this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads, history);
     }
@@ -444,7 +442,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     /**
      * Returns the heap that the keys with their versions, the leases, alarms, users and roles take. Each key counts
      * with its deletion, so only a compaction lowers it, and no deletion raises it. Stop proposing additions when it
-     * reaches {@link #maxIndexBytes}. Thread-safe.
+     * reaches the limit of the {@link #memory}. Thread-safe.
      */
     public long indexBytes() {
         return writer.indexBytes();
@@ -476,11 +474,6 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     /** Runs an action on the thread of the first read that finds damaged data, or at once if one has. */
     public void whenDamaged(Consumer<EngineException> action) {
         generations.whenDamaged(action);
-    }
-
-    /** Returns 45 % of the heap above 16 MiB. The rest is for requests and the log. */
-    public static long maxIndexBytes() {
-        return IndexMemory.ofThisProcess().limitBytes();
     }
 
     /** Returns a hash of the applied state, which is equal on all nodes. Reads all data. Thread-safe. */

@@ -34,7 +34,11 @@ public final class StoreHistory {
         Views views = generations.current().views();
         try (View view = generations.acquire()) {
             return view.hasIndex()
-                    ? Math.max(0, views.indexBytes(view) + views.keptBytes() - view.index().liveBytes())
+                    ? Math.max(
+                            0,
+                            views.indexBytes(view)
+                                    + views.keptBytes()
+                                    - view.index().liveBytes())
                     : 0;
         }
     }

@@ -30,7 +30,9 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, ClusterView view, long
                 .anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT
                         && alarm.member() == view.self().value());
         RaftStatus raft = node.status().raft();
-        boolean keeps = !corrupt && !awaitsEpoch() && view.settings().archiveKeeper(raft.leader()).equals(view.self());
+        boolean keeps = !corrupt
+                && !awaitsEpoch()
+                && view.settings().archiveKeeper(raft.leader()).equals(view.self());
         Facts facts = Facts.of(view.cluster().value(), raft, keeps);
         boolean follows = !raft.leader().equals(view.self());
         return keeps && follows && System.nanoTime() - startNanos > DEPUTY_DELAY_NANOS ? facts.asDeputy() : facts;

@@ -2,8 +2,6 @@ package io.jangada.server;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.server.config.ServerConfig;
-import java.util.function.Consumer;
 import io.jangada.server.api.ApiServices;
 import io.jangada.server.api.KeyUsage;
 import io.jangada.server.api.call.Backend;
@@ -12,6 +10,7 @@ import io.jangada.server.auth.NameCheck;
 import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.StartException;
 import io.jangada.server.config.TlsSettings;
@@ -39,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +102,8 @@ public final class ClientPort implements AutoCloseable {
     ServerJobs jobs(Backend backend, ServerConfig config) {
         Calls open = requireNonNull(calls);
         Consumer<Rebuild.State> gate = state -> open.gate().set(gateFor(state));
-        return new ServerJobs(backend, config, this::timer, open.usage(), open.console(), gate, open.streams()::endCurrent);
+        return new ServerJobs(
+                backend, config, this::timer, open.usage(), open.console(), gate, open.streams()::endCurrent);
     }
 
     /** An isolated member stays closed too: a client would send it calls that its other members can serve. */

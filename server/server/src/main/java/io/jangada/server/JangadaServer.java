@@ -2,10 +2,9 @@ package io.jangada.server;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.server.cluster.Writes;
-import io.jangada.api.internal.ReleaseGate;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
+import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.kv.KeyValueStore;
@@ -22,6 +21,7 @@ import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.cluster.ServerEvents;
+import io.jangada.server.cluster.Writes;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.PeerTlsSettings;
@@ -319,7 +319,11 @@ public final class JangadaServer implements AutoCloseable {
                 new Writes(node, store, clusterView, requests, config.limits().maxRequestBytes()),
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
-                new AccessControl(store, tokens(config, budget), config.security().clients().identifiesUsers(), (ReleaseGate) node),
+                new AccessControl(
+                        store,
+                        tokens(config, budget),
+                        config.security().clients().identifiesUsers(),
+                        (ReleaseGate) node),
                 config.limits(),
                 budget,
                 config.timing(),

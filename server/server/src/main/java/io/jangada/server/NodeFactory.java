@@ -138,8 +138,11 @@ record NodeFactory(
                 // A member that has changed its name still has its address.
                 boolean known = first.stream()
                         .anyMatch(other -> other.name().equals(member.name())
-                                || other.peerUrls().stream().anyMatch(member.peerUrls().get(0)::hasAddressOf));
-                if (!known && !member.name().equals(config.name()) && !identity.initial().isMember(id)) {
+                                || other.peerUrls().stream()
+                                        .anyMatch(member.peerUrls().get(0)::hasAddressOf));
+                if (!known
+                        && !member.name().equals(config.name())
+                        && !identity.initial().isMember(id)) {
                     node.peer(id, member.peerUrls().get(0).address());
                 }
             }

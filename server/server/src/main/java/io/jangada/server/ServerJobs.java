@@ -3,21 +3,9 @@ package io.jangada.server;
 import static io.jangada.server.console.WebConsole.LOAD_INTERVAL;
 import static java.util.Objects.requireNonNull;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-import java.util.function.Consumer;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
-import io.jangada.server.cluster.LeaseTimekeeper;
-import io.jangada.server.cluster.Rebuild;
-import io.jangada.server.console.WebConsole;
-import io.jangada.server.api.KeyUsage;
-import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.api.RaftNode;
+import io.jangada.kv.lease.LeaseTimes;
+import io.jangada.server.api.KeyUsage;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.auth.TokenUpkeep;
 import io.jangada.server.cluster.AlarmUpkeep;
@@ -26,17 +14,29 @@ import io.jangada.server.cluster.DiskSpaceReclaimer;
 import io.jangada.server.cluster.DivergenceCheck;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.LeaseExpiry;
+import io.jangada.server.cluster.LeaseTimekeeper;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberAnnouncement;
 import io.jangada.server.cluster.MovedMembers;
+import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.cluster.RestoreUpkeep;
 import io.jangada.server.config.HistoryLimit;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.SharedValues;
+import io.jangada.server.console.WebConsole;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The periodic jobs of a member.
@@ -175,7 +175,8 @@ public record ServerJobs(
     }
 
     private Runnable compare(ScheduledExecutorService timer) {
-        DivergenceCheck check = new DivergenceCheck(backend, timer, backend.readPool().wholeStore());
+        DivergenceCheck check =
+                new DivergenceCheck(backend, timer, backend.readPool().wholeStore());
         check.begin().thenRun(backend.rebuild()::compared);
         return check::check;
     }

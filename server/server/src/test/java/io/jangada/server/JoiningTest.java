@@ -58,14 +58,19 @@ class JoiningTest {
             settings.put(Setting.SECRET_FILE, folder.resolve("secret").toString());
             for (int step = 0; step < 4; step++) {
                 int member = step % 2;
-                servers.endpoint(member).kv().put(PutRequest.newBuilder().setKey(KEY).build());
+                servers.endpoint(member)
+                        .kv()
+                        .put(PutRequest.newBuilder().setKey(KEY).build());
                 servers.stop(member);
                 settings.put(Setting.LISTEN_PEER_URLS, servers.peerUrl(member).replace("http", "https"));
                 settings.put(Setting.PEER_ALLOW_PLAIN_TEXT, Boolean.toString(step < 2));
                 servers.start(member, settings);
             }
-            long id = await(servers, 1, member -> member.getPeerURLs(0).startsWith("https")).getID();
-            servers.endpoint(0).cluster().memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+            long id = await(servers, 1, member -> member.getPeerURLs(0).startsWith("https"))
+                    .getID();
+            servers.endpoint(0)
+                    .cluster()
+                    .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
             servers.stop(1);
             servers.endpoint(0)
                     .cluster()

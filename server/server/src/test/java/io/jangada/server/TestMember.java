@@ -1,7 +1,5 @@
 package io.jangada.server;
 
-import io.jangada.server.cluster.Writes;
-import java.util.concurrent.CompletableFuture;
 import io.jangada.api.ClusterId;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Timing;
@@ -22,6 +20,7 @@ import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
+import io.jangada.server.cluster.Writes;
 import io.jangada.server.config.ApiVersion;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ServerLimits;
@@ -32,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -51,7 +51,7 @@ public final class TestMember implements AutoCloseable {
         ClientBudget budget = ClientBudget.ofThisMachine();
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 100, Clock.SYSTEM);
         ClusterView view = new ClusterView(
-                        new ClusterId(5), members[0], () -> node.status().raft().membership());
+                new ClusterId(5), members[0], () -> node.status().raft().membership());
         backend = new Backend(
                 node,
                 store,
@@ -87,7 +87,10 @@ public final class TestMember implements AutoCloseable {
 
     /** Returns the entry for commands of a node that is not part of a {@code TestMember}. */
     public static Writes writesOf(FakeNode<KvResponse> node, KeyValueStore store, Clock clock) {
-        ClusterView view = new ClusterView(new ClusterId(5), node.status().raft().self(), () -> node.status().raft().membership());
+        ClusterView view =
+                new ClusterView(new ClusterId(5), node.status().raft().self(), () -> node.status()
+                        .raft()
+                        .membership());
         return new Writes(node, store, view, new ClusterRequests<>(node, new LeaderWatch(node), 100, clock), 1_000_000);
     }
 

@@ -46,11 +46,7 @@ final class EpochSnapshot {
     private volatile boolean stored;
 
     EpochSnapshot(
-            StateMachine<?> machine,
-            SnapshotStore store,
-            SnapshotWorker writer,
-            StartState state,
-            Runnable wake) {
+            StateMachine<?> machine, SnapshotStore store, SnapshotWorker writer, StartState state, Runnable wake) {
         this.machine = machine;
         this.store = store;
         this.writer = writer;

@@ -32,8 +32,7 @@ public final class PemFile {
     private static final String DASHES = "-----";
 
     /** A block with only a byte order mark or spaces between it and the start of its line, or the previous block. */
-    private static final Pattern START =
-            Pattern.compile("(?:\\G|(?<=[\\r\\n]))(?:\\xEF\\xBB\\xBF)?([ \\t]*+)" + BEGIN);
+    private static final Pattern START = Pattern.compile("(?:\\G|(?<=[\\r\\n]))(?:\\xEF\\xBB\\xBF)?([ \\t]*+)" + BEGIN);
 
     /** The label of a block and the end of its first line (RFC 7468, §3). */
     private static final Pattern LABEL = Pattern.compile("([ -,.-~]{1,64})-----");

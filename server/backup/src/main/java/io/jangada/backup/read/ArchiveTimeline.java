@@ -100,7 +100,9 @@ public final class ArchiveTimeline {
     Stream<ArchiveTimeline> branchesAfter(ArchivePoint shared) {
         List<ArchiveObject> segments = allSegments();
         Set<ArchivePoint> seen = new HashSet<>();
-        segments.stream().filter(each -> !each.isPoint()).forEach(each -> seen.add(each.from().link()));
+        segments.stream()
+                .filter(each -> !each.isPoint())
+                .forEach(each -> seen.add(each.from().link()));
         List<ArchiveObject> tips = new ArrayList<>();
         for (ArchiveObject segment : segments) {
             if (segment.to().index() >= shared.index() && seen.add(segment.to().link())) {
@@ -116,13 +118,16 @@ public final class ArchiveTimeline {
         allSegments().forEach(segment -> ending.put(segment.to().link(), segment));
         Deque<ArchiveObject> path = new ArrayDeque<>();
         Set<ArchivePoint> points = new HashSet<>(Set.of(tip.to().link()));
-        for (ArchiveObject at = tip; at != null; at = at.isPoint() ? null : ending.get(at.from().link())) {
+        for (ArchiveObject at = tip;
+                at != null;
+                at = at.isPoint() ? null : ending.get(at.from().link())) {
             path.addFirst(at);
             points.add(at.from().link());
         }
         ArchiveTimeline part = new ArchiveTimeline(name, branchOf(tip), clock);
         List<ArchiveObject> fulls = sizes.keySet().stream()
-                .filter(each -> each.kind() == ArchiveObject.Kind.FULL && points.contains(each.to().link()))
+                .filter(each -> each.kind() == ArchiveObject.Kind.FULL
+                        && points.contains(each.to().link()))
                 .sorted(Comparator.comparing(ArchiveObject::name))
                 .toList();
         marks.stream().filter(mark -> mark.to().link().equals(tip.to().link())).forEach(part.marks::add);

@@ -229,8 +229,7 @@ public final class BackupArchive implements AutoCloseable {
     static ArchiveException ambiguous(String problem, List<ArchiveTimeline> candidates) {
         return new ArchiveException(problem + ". See 'jangada backup list', and use --timeline with one of: "
                 + candidates.stream()
-                        .map(each ->
-                                each.choice() + " up to " + each.end() + (each.isComplete() ? "" : ", incomplete"))
+                        .map(each -> each.choice() + " up to " + each.end() + (each.isComplete() ? "" : ", incomplete"))
                         .collect(Collectors.joining("; ")));
     }
 

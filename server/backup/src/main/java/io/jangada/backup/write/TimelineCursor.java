@@ -123,13 +123,14 @@ final class TimelineCursor {
         }
         Set<ArchivePoint> foreign = new HashSet<>(Set.of(head.to().link()));
         AtomicReference<ArchiveObject> newest = new AtomicReference<>(head);
-        ArchiveObject.list(objects, timeline, ArchiveObject.Kind.CHANGES, head.to().index(), segment -> {
-            if (segment.isPoint() || foreign.contains(segment.from().link())) {
-                foreign.add(segment.to().link());
-            }
-            newest.set(segment);
-            return segment.to().index() <= source.lastApplied();
-        });
+        ArchiveObject.list(
+                objects, timeline, ArchiveObject.Kind.CHANGES, head.to().index(), segment -> {
+                    if (segment.isPoint() || foreign.contains(segment.from().link())) {
+                        foreign.add(segment.to().link());
+                    }
+                    newest.set(segment);
+                    return segment.to().index() <= source.lastApplied();
+                });
         ArchiveObject last = requireNonNull(newest.get());
         if (!foreign.contains(last.to().link())
                 && last.to().index() <= source.lastApplied()
@@ -157,8 +158,8 @@ final class TimelineCursor {
 
     private Match compare(ArchiveObject segment) throws IOException {
         ArchivePoint to = segment.to();
-        clocksDiffer = source.clock.isKnown()
-                && to.timeMillis() > source.clock.epochMillis() + ArchivePoint.TOLERANCE_MILLIS;
+        clocksDiffer =
+                source.clock.isKnown() && to.timeMillis() > source.clock.epochMillis() + ArchivePoint.TOLERANCE_MILLIS;
         Match withoutEvidence = segment.equals(memory.newest()) ? Match.PLAUSIBLE : Match.UNKNOWN;
         if (!source.buffer.covers(segment.from().index())) {
             return withoutEvidence;

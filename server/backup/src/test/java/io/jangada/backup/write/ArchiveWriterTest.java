@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.read.ArchiveReplay;
@@ -17,6 +16,7 @@ import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
+import io.jangada.kv.model.LeaseGrantRequest;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

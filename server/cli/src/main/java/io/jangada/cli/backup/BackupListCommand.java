@@ -57,7 +57,8 @@ public final class BackupListCommand implements Callable<Integer> {
             for (String name : missing) {
                 spec.commandLine().getOut().println("Damage: " + PrunedTimelines.describeLoss(name) + ".");
             }
-            boolean intact = shown.stream().allMatch(timeline -> timeline.damage().isEmpty());
+            boolean intact =
+                    shown.stream().allMatch(timeline -> timeline.damage().isEmpty());
             return intact && missing.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         } catch (IOException e) {
             throw ArchiveSession.failure(e);

@@ -1,8 +1,8 @@
 package io.jangada.cli.client;
 
-import java.util.concurrent.CountDownLatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

@@ -38,9 +38,7 @@ class OwnerProcessTest {
     }
 
     private ProcessBuilder command(String... words) {
-        return new ProcessBuilder(words)
-                .directory(folder.toFile())
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        return new ProcessBuilder(words).directory(folder.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD);
     }
 
     /** Runs a script, which runs the file {@code job}, and waits until the job has started. */
@@ -130,7 +128,9 @@ class OwnerProcessTest {
     void theCommandEndsWithItsGuard() throws Exception {
         Files.writeString(folder.resolve("job"), IGNORES_TERM);
         ProcessGuard guard = new ProcessGuard();
-        Process script = command().command(guard.guarded(List.of("sh", "-c", "sh job; :"))).start();
+        Process script = command()
+                .command(guard.guarded(List.of("sh", "-c", "sh job; :")))
+                .start();
         guard.watch(script.pid(), HOUR_NANOS);
         awaitStart();
         guard.process().toHandle().destroyForcibly();
@@ -144,7 +144,8 @@ class OwnerProcessTest {
         lease = () -> TimeLeft.NONE;
         assertThat(process.run(command("touch", "started"))).isEmpty();
         ProcessGuard guard = new ProcessGuard();
-        Process waiting = command().command(guard.guarded(List.of("touch", "started"))).start();
+        Process waiting =
+                command().command(guard.guarded(List.of("touch", "started"))).start();
         assertThat(guard.finish()).isFalse();
         assertThat(waiting.waitFor()).isNotZero();
         assertThat(folder.resolve("started")).doesNotExist();

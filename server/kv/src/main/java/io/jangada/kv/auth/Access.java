@@ -1,9 +1,9 @@
 package io.jangada.kv.auth;
 
-import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
+import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.Permission;
 import java.util.ArrayList;
 import java.util.List;

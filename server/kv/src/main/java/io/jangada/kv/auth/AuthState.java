@@ -1,6 +1,5 @@
 package io.jangada.kv.auth;
 
-import java.util.stream.Stream;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.Bytes;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The users, roles and permissions of a cluster at one position in the log. Immutable and thread-safe. */

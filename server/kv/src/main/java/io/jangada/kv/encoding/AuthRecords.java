@@ -1,7 +1,7 @@
 package io.jangada.kv.encoding;
 
-import io.jangada.kv.auth.EndedToken;
 import io.jangada.kv.auth.AuthState.Settings;
+import io.jangada.kv.auth.EndedToken;
 import io.jangada.kv.auth.Role;
 import io.jangada.kv.auth.User;
 import io.jangada.kv.model.Bytes;

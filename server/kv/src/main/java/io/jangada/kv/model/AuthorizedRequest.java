@@ -12,13 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param token the ID of the client's token, which a logout can have ended since. It is empty for a certificate, and
  *     null in the format of release 0.7.0
  */
-public record AuthorizedRequest(String user, long since, @Nullable Bytes token, KvRequest request)
-        implements KvRequest {
+public record AuthorizedRequest(
+        String user, long since, @Nullable Bytes token, KvRequest request) implements KvRequest {
     /** Creates a request that does not name a token. */
     public AuthorizedRequest(String user, long since, KvRequest request) {
         this(user, since, null, request);
     }
-
 
     /** Returns a request of the server itself, such as an automatic compaction. */
     public static AuthorizedRequest ofServer(KvRequest request) {

@@ -1,10 +1,10 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.auth.User;
 import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthChanges;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.RequestAccess;
+import io.jangada.kv.auth.User;
 import io.jangada.kv.engine.Engine;
 import io.jangada.kv.index.Index;
 import io.jangada.kv.model.Alarm;

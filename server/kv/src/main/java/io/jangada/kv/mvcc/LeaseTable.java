@@ -1,7 +1,5 @@
 package io.jangada.kv.mvcc;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 import io.jangada.kv.auth.Access;
 import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.Cursor;
@@ -18,6 +16,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The stored leases and the keys that are attached to them. */
 public final class LeaseTable {
@@ -69,8 +69,7 @@ public final class LeaseTable {
      * permission to change all its keys or, if it has none, the ownership.
      */
     public static void requireWritable(Index index, @Nullable Lease lease, Access user) {
-        boolean permitted =
-                lease == null || (user.mayWriteAll(keysOf(index, lease)) && !isHidden(index, lease, user));
+        boolean permitted = lease == null || (user.mayWriteAll(keysOf(index, lease)) && !isHidden(index, lease, user));
         KvException.throwIf(permitted ? null : KvError.PERMISSION_DENIED);
     }
 

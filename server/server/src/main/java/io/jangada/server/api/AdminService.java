@@ -1,12 +1,7 @@
 package io.jangada.server.api;
 
-import io.jangada.server.cluster.Writes.Kind;
 import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
-import io.jangada.etcd.admin.LogoutRequest;
-import io.jangada.etcd.admin.LogoutResponse;
-import io.jangada.server.auth.Caller;
-import io.jangada.server.auth.Logouts;
 import io.grpc.Status;
 import io.jangada.api.DiskStatus;
 import io.jangada.api.NodeStatus;
@@ -30,6 +25,8 @@ import io.jangada.etcd.admin.EndLeaseWaitRequest;
 import io.jangada.etcd.admin.EndLeaseWaitResponse;
 import io.jangada.etcd.admin.FullBackupRequest;
 import io.jangada.etcd.admin.FullBackupResponse;
+import io.jangada.etcd.admin.LogoutRequest;
+import io.jangada.etcd.admin.LogoutResponse;
 import io.jangada.etcd.admin.MemberState;
 import io.jangada.etcd.admin.Membership;
 import io.jangada.etcd.admin.Progress;
@@ -48,11 +45,14 @@ import io.jangada.server.api.call.StoreReads;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.auth.AccessControl;
+import io.jangada.server.auth.Caller;
+import io.jangada.server.auth.Logouts;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ProductVersion;
 import io.jangada.server.config.Setting;
@@ -312,12 +312,11 @@ final class AdminService {
 
     void transfer(TransferRequest request, UnaryCall<TransferResponse> call) {
         call.asRoot(() -> call.replyAfter(
-                        explained(membership.transfer(
-                                new NodeId(request.getTarget()), call.deadlineNanos(), call.eventLoop())),
-                        leader -> TransferResponse.newBuilder()
-                                .setHeader(headers.at(0))
-                                .setLeader(leader.value())
-                                .build()));
+                explained(membership.transfer(new NodeId(request.getTarget()), call.deadlineNanos(), call.eventLoop())),
+                leader -> TransferResponse.newBuilder()
+                        .setHeader(headers.at(0))
+                        .setLeader(leader.value())
+                        .build()));
     }
 
     private static <T> CompletableFuture<T> explained(CompletableFuture<T> done) {

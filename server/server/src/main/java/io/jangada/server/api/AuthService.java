@@ -1,8 +1,7 @@
 package io.jangada.server.api;
 
-import io.grpc.ServerServiceDefinition;
-import io.jangada.server.auth.AuthUpgrade;
 import com.google.protobuf.MessageLite;
+import io.grpc.ServerServiceDefinition;
 import io.jangada.etcd.rpc.AuthDisableRequest;
 import io.jangada.etcd.rpc.AuthDisableResponse;
 import io.jangada.etcd.rpc.AuthEnableRequest;
@@ -52,6 +51,7 @@ import io.jangada.server.api.message.ByteStrings;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.PermissionMessages;
 import io.jangada.server.auth.AccessControl;
+import io.jangada.server.auth.AuthUpgrade;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
@@ -134,8 +134,7 @@ final class AuthService {
      * operator can save a backup. A token for a replaced password is invalid on every member that knows the new one.
      */
     private CompletableFuture<String> withCurrentUsers(Supplier<CompletableFuture<String>> login, UnaryCall<?> call) {
-        Supplier<CompletableFuture<String>> confirmed =
-                () -> call.readBarrier().thenCompose(index -> login.get());
+        Supplier<CompletableFuture<String>> confirmed = () -> call.readBarrier().thenCompose(index -> login.get());
         return watch.leaderKnown() ? confirmed.get() : login.get().exceptionallyCompose(failure -> confirmed.get());
     }
 
@@ -216,8 +215,8 @@ final class AuthService {
         access.requireRoot(call.caller());
         Passwords.requireShort(request.getName());
         boolean noPassword = request.getOptions().getNoPassword();
-        boolean given = !request.getPassword().isEmpty()
-                || !request.getHashedPassword().isEmpty();
+        boolean given =
+                !request.getPassword().isEmpty() || !request.getHashedPassword().isEmpty();
         require(!noPassword || !given, ServerError.PASSWORD_AND_NO_PASSWORD);
         CompletableFuture<String> hashed = noPassword
                 ? CompletableFuture.completedFuture("")
@@ -278,20 +277,22 @@ final class AuthService {
     }
 
     void userDelete(AuthUserDeleteRequest request, UnaryCall<AuthUserDeleteResponse> call) {
-        change(call,
-                () -> new AuthRequest.DeleteUser(request.getName()),
-                header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
+        change(call, () -> new AuthRequest.DeleteUser(request.getName()), header -> AuthUserDeleteResponse.newBuilder()
+                .setHeader(header)
+                .build());
     }
 
     void userGrantRole(AuthUserGrantRoleRequest request, UnaryCall<AuthUserGrantRoleResponse> call) {
-        change(call,
+        change(
+                call,
                 () -> new AuthRequest.GrantRole(request.getUser(), request.getRole()),
                 header ->
                         AuthUserGrantRoleResponse.newBuilder().setHeader(header).build());
     }
 
     void userRevokeRole(AuthUserRevokeRoleRequest request, UnaryCall<AuthUserRevokeRoleResponse> call) {
-        change(call,
+        change(
+                call,
                 () -> new AuthRequest.RevokeRole(request.getName(), request.getRole()),
                 header -> AuthUserRevokeRoleResponse.newBuilder()
                         .setHeader(header)
@@ -299,27 +300,30 @@ final class AuthService {
     }
 
     void roleAdd(AuthRoleAddRequest request, UnaryCall<AuthRoleAddResponse> call) {
-        change(call,
-                () -> new AuthRequest.AddRole(request.getName()),
-                header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
+        change(call, () -> new AuthRequest.AddRole(request.getName()), header -> AuthRoleAddResponse.newBuilder()
+                .setHeader(header)
+                .build());
     }
 
     void roleDelete(AuthRoleDeleteRequest request, UnaryCall<AuthRoleDeleteResponse> call) {
-        change(call,
-                () -> new AuthRequest.DeleteRole(request.getRole()),
-                header -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
+        change(call, () -> new AuthRequest.DeleteRole(request.getRole()), header -> AuthRoleDeleteResponse.newBuilder()
+                .setHeader(header)
+                .build());
     }
 
     void roleGrantPermission(AuthRoleGrantPermissionRequest request, UnaryCall<AuthRoleGrantPermissionResponse> call) {
-        change(call,
+        change(
+                call,
                 () -> new AuthRequest.GrantPermission(request.getName(), PermissionMessages.decode(request)),
                 header -> AuthRoleGrantPermissionResponse.newBuilder()
                         .setHeader(header)
                         .build());
     }
 
-    void roleRevokePermission(AuthRoleRevokePermissionRequest request, UnaryCall<AuthRoleRevokePermissionResponse> call) {
-        change(call,
+    void roleRevokePermission(
+            AuthRoleRevokePermissionRequest request, UnaryCall<AuthRoleRevokePermissionResponse> call) {
+        change(
+                call,
                 () -> new AuthRequest.RevokePermission(
                         request.getRole(), ByteStrings.of(request.getKey()), ByteStrings.of(request.getRangeEnd())),
                 header -> AuthRoleRevokePermissionResponse.newBuilder()

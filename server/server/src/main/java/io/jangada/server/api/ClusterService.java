@@ -1,7 +1,7 @@
 package io.jangada.server.api;
 
-import io.grpc.ServerServiceDefinition;
 import com.google.protobuf.MessageLite;
+import io.grpc.ServerServiceDefinition;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.etcd.rpc.ClusterGrpc;
@@ -119,7 +119,7 @@ final class ClusterService {
 
     private <T extends MessageLite> void change(UnaryCall<T> call, MembershipRequests.Plan plan, Supplier<T> answer) {
         call.asRoot(() -> reads.sendAfterChange(
-                        call, membership.change(plan, call.deadlineNanos(), call.eventLoop()), now -> answer.get()));
+                call, membership.change(plan, call.deadlineNanos(), call.eventLoop()), now -> answer.get()));
     }
 
     private List<Member> members() {

@@ -1,7 +1,5 @@
 package io.jangada.server.api;
 
-import io.jangada.server.cluster.Writes.Kind;
-import io.jangada.server.cluster.Writes;
 import io.jangada.core.config.Timing;
 import io.jangada.kv.DeferredResponses;
 import io.jangada.kv.KeyValueStore;
@@ -16,6 +14,8 @@ import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.Writes;
+import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.server.measure.CallStage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package io.jangada.server.api;
 
-import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.ServerCalls;
 import com.google.protobuf.ByteString;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.election.CampaignRequest;
 import io.jangada.etcd.election.CampaignResponse;
@@ -66,11 +66,7 @@ final class ElectionService {
     private final OpenStreams streams;
 
     ElectionService(
-            Backend backend,
-            EtcdHeaders headers,
-            Commands commands,
-            WaitingClients waiting,
-            OpenStreams streams) {
+            Backend backend, EtcdHeaders headers, Commands commands, WaitingClients waiting, OpenStreams streams) {
         this.store = backend.store();
         this.access = backend.access();
         this.rebuild = backend.rebuild();
@@ -84,12 +80,12 @@ final class ElectionService {
 
     ServerServiceDefinition definition(Backend backend) {
         return new ServiceMethods(backend, ElectionGrpc.getServiceDescriptor())
-                .waiting(ElectionGrpc.getCampaignMethod(), "campaign", this::campaign)
-                .unary(ElectionGrpc.getProclaimMethod(), "proclaim", this::proclaim)
-                .unary(ElectionGrpc.getResignMethod(), "resign", this::resign)
-                .unary(ElectionGrpc.getLeaderMethod(), "leader", this::leader)
-                .stream(ElectionGrpc.getObserveMethod(), ServerCalls.asyncServerStreamingCall(this::observe))
-                .build();
+                        .waiting(ElectionGrpc.getCampaignMethod(), "campaign", this::campaign)
+                        .unary(ElectionGrpc.getProclaimMethod(), "proclaim", this::proclaim)
+                        .unary(ElectionGrpc.getResignMethod(), "resign", this::resign)
+                        .unary(ElectionGrpc.getLeaderMethod(), "leader", this::leader)
+                        .stream(ElectionGrpc.getObserveMethod(), ServerCalls.asyncServerStreamingCall(this::observe))
+                        .build();
     }
 
     void campaign(CampaignRequest request, UnaryCall<CampaignResponse> call) {

@@ -1,7 +1,7 @@
 package io.jangada.server.api;
 
-import io.grpc.ServerServiceDefinition;
 import com.google.protobuf.MessageLite;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.CompactionResponse;
@@ -136,9 +136,8 @@ final class KvService {
             throw notInStreams("revision filters");
         }
         Function<LongConsumer, RangeStreamResponse> query = query(call, range)
-                .andThen(whole -> RangeStreamResponse.newBuilder()
-                        .setRangeResponse(whole)
-                        .build());
+                .andThen(whole ->
+                        RangeStreamResponse.newBuilder().setRangeResponse(whole).build());
         read(
                 call,
                 range.serializable(),
@@ -177,8 +176,8 @@ final class KvService {
                     TxnRequests.isSerializable(txn),
                     () -> reads.send(
                             call,
-                            meter -> access.read(
-                                    call.caller(), txn, () -> encoder.txn(store.readOnlyTxn(txn, meter)))));
+                            meter ->
+                                    access.read(call.caller(), txn, () -> encoder.txn(store.readOnlyTxn(txn, meter)))));
         } else {
             write(call, txn, encoder::txn);
         }

@@ -1,9 +1,9 @@
 package io.jangada.server.api;
 
-import io.jangada.server.cluster.Writes.Kind;
-import io.jangada.server.cluster.Writes;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseRenewRequest;
+import io.jangada.server.cluster.Writes;
+import io.jangada.server.cluster.Writes.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.jangada.server.api;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
-import com.google.protobuf.MessageLite;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.rpc.LeaseGrantResponse;
 import io.jangada.etcd.rpc.LeaseGrpc;
@@ -62,12 +62,14 @@ final class LeaseService {
 
     ServerServiceDefinition definition() {
         return new ServiceMethods(backend, LeaseGrpc.getServiceDescriptor())
-                .unary(LeaseGrpc.getLeaseGrantMethod(), "lease grant", this::leaseGrant)
-                .unary(LeaseGrpc.getLeaseRevokeMethod(), "lease revoke", this::leaseRevoke)
-                .unary(LeaseGrpc.getLeaseTimeToLiveMethod(), "lease timetolive", this::leaseTimeToLive)
-                .unary(LeaseGrpc.getLeaseLeasesMethod(), "lease list", this::leaseLeases)
-                .stream(LeaseGrpc.getLeaseKeepAliveMethod(), ServerCalls.asyncBidiStreamingCall(this::leaseKeepAlive))
-                .build();
+                        .unary(LeaseGrpc.getLeaseGrantMethod(), "lease grant", this::leaseGrant)
+                        .unary(LeaseGrpc.getLeaseRevokeMethod(), "lease revoke", this::leaseRevoke)
+                        .unary(LeaseGrpc.getLeaseTimeToLiveMethod(), "lease timetolive", this::leaseTimeToLive)
+                        .unary(LeaseGrpc.getLeaseLeasesMethod(), "lease list", this::leaseLeases)
+                        .stream(
+                                LeaseGrpc.getLeaseKeepAliveMethod(),
+                                ServerCalls.asyncBidiStreamingCall(this::leaseKeepAlive))
+                        .build();
     }
 
     void leaseGrant(io.jangada.etcd.rpc.LeaseGrantRequest request, UnaryCall<LeaseGrantResponse> call) {

@@ -1,7 +1,6 @@
 package io.jangada.server.api;
 
 import io.grpc.ServerServiceDefinition;
-import io.jangada.server.api.call.Backend;
 import io.jangada.etcd.lock.LockGrpc;
 import io.jangada.etcd.lock.LockRequest;
 import io.jangada.etcd.lock.LockResponse;
@@ -10,6 +9,7 @@ import io.jangada.etcd.lock.UnlockResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.DeleteRangeRequest;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.ByteStrings;
 import io.jangada.server.api.message.EtcdHeaders;
@@ -21,8 +21,7 @@ final class LockService {
     private final Commands commands;
     private final WaitingClients waiting;
 
-    LockService(
-            KeyValueStore store, EtcdHeaders headers, Commands commands, WaitingClients waiting) {
+    LockService(KeyValueStore store, EtcdHeaders headers, Commands commands, WaitingClients waiting) {
         this.store = store;
         this.headers = headers;
         this.commands = commands;

@@ -1,9 +1,9 @@
 package io.jangada.server.api;
 
-import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.ServerCalls;
 import com.google.protobuf.MessageLite;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
@@ -84,15 +84,17 @@ final class MaintenanceService {
 
     ServerServiceDefinition definition() {
         return new ServiceMethods(backend, MaintenanceGrpc.getServiceDescriptor())
-                .unary(MaintenanceGrpc.getMoveLeaderMethod(), "move leader", this::moveLeader)
-                .unary(MaintenanceGrpc.getStatusMethod(), "status", this::status)
-                .waiting(MaintenanceGrpc.getDefragmentMethod(), "defragment", this::defragment)
-                .unary(MaintenanceGrpc.getAlarmMethod(), "alarm", this::alarm)
-                .stream(MaintenanceGrpc.getSnapshotMethod(), ServerCalls.asyncServerStreamingCall(this::snapshot))
-                .unary(MaintenanceGrpc.getDowngradeMethod(), "downgrade", this::downgrade)
-                .unary(MaintenanceGrpc.getHashMethod(), "hash", this::hash)
-                .unary(MaintenanceGrpc.getHashKVMethod(), "hash of keys", this::hashKV)
-                .build();
+                        .unary(MaintenanceGrpc.getMoveLeaderMethod(), "move leader", this::moveLeader)
+                        .unary(MaintenanceGrpc.getStatusMethod(), "status", this::status)
+                        .waiting(MaintenanceGrpc.getDefragmentMethod(), "defragment", this::defragment)
+                        .unary(MaintenanceGrpc.getAlarmMethod(), "alarm", this::alarm)
+                        .stream(
+                                MaintenanceGrpc.getSnapshotMethod(),
+                                ServerCalls.asyncServerStreamingCall(this::snapshot))
+                        .unary(MaintenanceGrpc.getDowngradeMethod(), "downgrade", this::downgrade)
+                        .unary(MaintenanceGrpc.getHashMethod(), "hash", this::hash)
+                        .unary(MaintenanceGrpc.getHashKVMethod(), "hash of keys", this::hashKV)
+                        .build();
     }
 
     void moveLeader(MoveLeaderRequest request, UnaryCall<MoveLeaderResponse> call) {
@@ -108,7 +110,7 @@ final class MaintenanceService {
             return;
         }
         call.asRoot(() -> call.replyAfter(
-                        membership.transfer(target, call.deadlineNanos(), call.eventLoop()), leader -> moved()));
+                membership.transfer(target, call.deadlineNanos(), call.eventLoop()), leader -> moved()));
     }
 
     private MoveLeaderResponse moved() {
@@ -125,15 +127,12 @@ final class MaintenanceService {
 
     /** Rewrites the store of this member without deleted data. Unlike in etcd, reads and writes continue meanwhile. */
     void defragment(DefragmentRequest request, UnaryCall<DefragmentResponse> call) {
-        call.replyAfter(
-                DiskSpaceReclaimer.defragment(backend, backend.keptSnapshots(), call.eventLoop()), done -> {
-                    if (!done) {
-                        throw new ServerException(ServerError.CANNOT_DEFRAGMENT);
-                    }
-                    return DefragmentResponse.newBuilder()
-                            .setHeader(headers.at(0))
-                            .build();
-                });
+        call.replyAfter(DiskSpaceReclaimer.defragment(backend, backend.keptSnapshots(), call.eventLoop()), done -> {
+            if (!done) {
+                throw new ServerException(ServerError.CANNOT_DEFRAGMENT);
+            }
+            return DefragmentResponse.newBuilder().setHeader(headers.at(0)).build();
+        });
     }
 
     void alarm(AlarmRequest request, UnaryCall<AlarmResponse> call) {

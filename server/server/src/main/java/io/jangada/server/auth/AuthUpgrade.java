@@ -1,11 +1,11 @@
 package io.jangada.server.auth;
 
-import io.jangada.kv.model.KvRequest;
-import io.jangada.server.cluster.Writes.Kind;
-import io.jangada.server.cluster.Writes;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.AuthorizedRequest;
+import io.jangada.kv.model.KvRequest;
+import io.jangada.server.cluster.Writes;
+import io.jangada.server.cluster.Writes.Kind;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,9 +34,7 @@ public final class AuthUpgrade {
         return access.releases()
                 .allMembersUpgraded()
                 .thenComposeAsync(
-                        all -> all
-                                ? writes.submit(upgrade, Kind.OWN, timer)
-                                : CompletableFuture.completedFuture(null),
+                        all -> all ? writes.submit(upgrade, Kind.OWN, timer) : CompletableFuture.completedFuture(null),
                         timer)
                 .handle((response, failure) -> null);
     }

@@ -2,16 +2,16 @@ package io.jangada.server.auth;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.kv.model.Bytes;
-import java.util.HexFormat;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
+import io.jangada.kv.model.Bytes;
 import io.jangada.server.config.TokenSettings;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jose4j.jwa.AlgorithmConstraints;

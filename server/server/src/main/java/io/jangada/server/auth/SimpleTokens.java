@@ -1,7 +1,5 @@
 package io.jangada.server.auth;
 
-import java.util.Random;
-import java.util.Arrays;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.Bytes;
@@ -14,9 +12,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.Mac;

@@ -1,7 +1,7 @@
 package io.jangada.server.auth;
 
-import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.server.cluster.Writes;
+import io.jangada.server.cluster.Writes.Kind;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -29,8 +29,6 @@ public final class TokenUpkeep {
             upgrading = upgrade.attempt(timer);
         }
         // If this fails, the next use of each token repeats it.
-        tokens.extension()
-                .ifPresent(extension ->
-                        writes.submit(extension, Kind.OWN, timer));
+        tokens.extension().ifPresent(extension -> writes.submit(extension, Kind.OWN, timer));
     }
 }

@@ -1,15 +1,15 @@
 package io.jangada.server.auth;
 
-import java.time.InstantSource;
-import java.security.SecureRandom;
-import java.util.Random;
-import io.jangada.kv.model.Bytes;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
+import io.jangada.kv.model.Bytes;
 import io.jangada.server.config.TokenSettings;
 import io.jangada.server.net.ClientBudget;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /** Issues and checks the tokens with which users identify. Every member accepts the tokens of the others. */

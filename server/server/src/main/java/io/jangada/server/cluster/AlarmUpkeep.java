@@ -1,6 +1,5 @@
 package io.jangada.server.cluster;
 
-import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Membership;
@@ -10,6 +9,7 @@ import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.mvcc.IndexMemory;
+import io.jangada.server.cluster.Writes.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -85,8 +85,9 @@ public final class AlarmUpkeep {
     private void checkSilentMembers() {
         long quotaBytes = quota.getAsLong();
         for (Alarm alarm : store.alarms()) {
-            boolean cured =
-                    isOfIndex(alarm) ? store.liveIndexBytes() < writes.quota().limitBytes() : quotaBytes > 0 && !exceeded;
+            boolean cured = isOfIndex(alarm)
+                    ? store.liveIndexBytes() < writes.quota().limitBytes()
+                    : quotaBytes > 0 && !exceeded;
             if (cured && alarm.type() == Alarm.Type.NOSPACE && isOfServer(alarm) && isSilent(alarm.member())) {
                 change(false, alarm);
             }

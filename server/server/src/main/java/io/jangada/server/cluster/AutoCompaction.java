@@ -1,16 +1,16 @@
 package io.jangada.server.cluster;
 
-import java.util.List;
-import java.util.Collections;
-import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.RaftNode;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.server.config.HistoryLimit;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.jangada.server.cluster;
 
-import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.config.SnapshotLimits;
@@ -9,6 +8,7 @@ import io.jangada.core.model.SpaceLevel;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.TxnRequest;
+import io.jangada.server.cluster.Writes.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,13 +78,13 @@ public final class DiskSpaceReclaimer {
                 store.physicalCompaction(store.compactRevision()).thenCompose(removed -> store.reclaimSpace());
         Duration timeout = member.limits().requestTimeout();
         for (int replaced = 0; replaced < snapshots; replaced++) {
-            done = done.thenCompose(
-                    rewritten -> !rewritten || member.node().status().raft().snapshotIndex() == 0
-                            ? CompletableFuture.completedFuture(rewritten)
-                            : member.writes()
-                                    .submit(NOTHING, Kind.URGENT, member.requests().deadlineAfter(timeout), timer)
-                                    .thenCompose(response -> snapshotWithoutLog(member.node(), committed))
-                                    .thenApply(snapshot -> true));
+            done = done.thenCompose(rewritten -> !rewritten
+                            || member.node().status().raft().snapshotIndex() == 0
+                    ? CompletableFuture.completedFuture(rewritten)
+                    : member.writes()
+                            .submit(NOTHING, Kind.URGENT, member.requests().deadlineAfter(timeout), timer)
+                            .thenCompose(response -> snapshotWithoutLog(member.node(), committed))
+                            .thenApply(snapshot -> true));
         }
         return done;
     }

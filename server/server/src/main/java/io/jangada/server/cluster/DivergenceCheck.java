@@ -1,6 +1,5 @@
 package io.jangada.server.cluster;
 
-import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.RaftNode;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.Membership;
@@ -16,6 +15,7 @@ import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
+import io.jangada.server.cluster.Writes.Kind;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CancellationException;

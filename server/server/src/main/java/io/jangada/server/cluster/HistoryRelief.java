@@ -1,12 +1,12 @@
 package io.jangada.server.cluster;
 
-import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StorageSpace;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.StoreHistory;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.server.cluster.Writes.Kind;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;

@@ -1,11 +1,11 @@
 package io.jangada.server.cluster;
 
-import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.RaftNode;
 import io.jangada.core.config.Timing;
 import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.LeaseRenewRequest;
+import io.jangada.server.cluster.Writes.Kind;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 

@@ -1,9 +1,9 @@
 package io.jangada.server.cluster;
 
-import io.jangada.server.cluster.Writes.Kind;
 import io.jangada.api.internal.ReleaseGate;
 import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.RestoreState;
+import io.jangada.server.cluster.Writes.Kind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 
 /**
- * The job of the leader for the {@link RestoreState}: records the voters and the longest lease for a later restore,
- * and ends the wait for the holders of lost leases.
+ * The job of the leader for the {@link RestoreState}: records the voters and the longest lease for a later restore, and
+ * ends the wait for the holders of lost leases.
  */
 public final class RestoreUpkeep {
     private final LocalMember member;
@@ -59,7 +59,6 @@ public final class RestoreUpkeep {
     }
 
     private CompletableFuture<Boolean> propose(RecoveryRequest request) {
-        return member.writes().submit(request, Kind.URGENT, timer)
-                .thenApply(response -> true);
+        return member.writes().submit(request, Kind.URGENT, timer).thenApply(response -> true);
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.server.cluster;
 
-import java.util.function.Supplier;
 import io.jangada.api.RaftNode;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
@@ -15,6 +14,7 @@ import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 
 /**
  * The only way of a command into the log. Its futures fail like those of {@link ClusterRequests}, and their result may

@@ -102,7 +102,10 @@ final class OpenPorts {
     /** Returns the hosts at which clients reach this server. A published port of a container is often local. */
     private Set<String> clientHosts() {
         Set<String> hosts = new LinkedHashSet<>();
-        Stream.of(config.advertiseClientUrls(), config.listenClientUrls(), config.listeners().httpUrls())
+        Stream.of(
+                        config.advertiseClientUrls(),
+                        config.listenClientUrls(),
+                        config.listeners().httpUrls())
                 .flatMap(List::stream)
                 .map(LocalAddress::reachable)
                 .filter(url -> !url.isSocket())

@@ -42,8 +42,8 @@ final class SettingItems {
 
     /** In etcd, a negative quota means none. */
     static List<String> number(ServerConfig config, Setting setting) {
-        return unlessDefault(config, setting, text -> WholeNumber.parseLong(text)
-                .map(number -> Long.toString(Math.max(0, number))));
+        return unlessDefault(
+                config, setting, text -> WholeNumber.parseLong(text).map(number -> Long.toString(Math.max(0, number))));
     }
 
     static List<String> time(ServerConfig config, Setting setting) {

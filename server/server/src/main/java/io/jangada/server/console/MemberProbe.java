@@ -82,8 +82,8 @@ final class MemberProbe implements AutoCloseable {
     synchronized CompletableFuture<Void> refresh(@Nullable String token, List<HttpUrl> urls) {
         if (request.isDone() && System.nanoTime() - requestNanos >= MIN_INTERVAL_NANOS) {
             requestNanos = System.nanoTime();
-            request = CompletableFuture.runAsync(
-                    () -> latest = new Answer(ask(token, urls), System.nanoTime()), threads);
+            request =
+                    CompletableFuture.runAsync(() -> latest = new Answer(ask(token, urls), System.nanoTime()), threads);
         }
         return request;
     }

@@ -37,7 +37,9 @@ public final class WebConsole implements AutoCloseable {
         this.activity = activity;
         this.others = new OtherMembers(backend.clusterView(), security);
         this.calls = new ConsoleCalls(backend, activity, timeline, load, others, dev);
-        backend.node().onStatusChange(status -> timeline.changed(status, !backend.rebuild().mayAnswer()));
+        backend.node()
+                .onStatusChange(
+                        status -> timeline.changed(status, !backend.rebuild().mayAnswer()));
     }
 
     /** Records the alarms for the timeline, and closes idle connections to other members. */

@@ -24,7 +24,8 @@ final class BackupMembers {
      */
     static List<String> check(String saved, ServerConfig config, boolean chosen) {
         List<String> entries = List.of(saved.split(",", -1));
-        Set<String> names = entries.stream().map(entry -> entry.split("=", -1)[0]).collect(Collectors.toSet());
+        Set<String> names =
+                entries.stream().map(entry -> entry.split("=", -1)[0]).collect(Collectors.toSet());
         Set<String> wanted = config.members().stream().map(InitialMember::name).collect(Collectors.toSet());
         if (!names.contains(config.name()) || names.equals(wanted)) {
             return List.of();
@@ -33,7 +34,8 @@ final class BackupMembers {
                 + sorted(wanted) + ". Members with different lists form separate clusters. To restore the cluster of"
                 + " the backup, use on each member: --initial-cluster " + saved;
         if (!chosen && entries.contains(config.name() + "=" + config.advertisePeerUrl())) {
-            String own = config.members().stream().flatMap(BackupMembers::entries).collect(Collectors.joining(","));
+            String own =
+                    config.members().stream().flatMap(BackupMembers::entries).collect(Collectors.joining(","));
             throw new ConfigException("Cannot restore with the configured members: " + difference
                     + " (or, to keep the configured members, --initial-cluster " + own + ")");
         }

@@ -68,8 +68,7 @@ final class EtcdRestore {
         if (found.isPresent()) {
             FolderTree.delete(staging);
             RestoreSource source = new BackupFile(database())::restoreAsItIs;
-            BackupInfo info = Restoration.run(source, configOf(found.get()))
-                    .info();
+            BackupInfo info = Restoration.run(source, configOf(found.get())).info();
             info.notes().stream()
                     .filter(note -> !note.contains(EtcdImport.DATABASE_NOTE))
                     .forEach(note -> LOG.warn("{}", note));
@@ -114,11 +113,16 @@ final class EtcdRestore {
                 .collect(Collectors.joining(","));
         Settings settings = new Settings();
         Map.of(
-                        Setting.NAME, name,
-                        Setting.DATA_DIR, staging.toString(),
-                        Setting.INITIAL_ADVERTISE_PEER_URLS, ownUrls,
-                        Setting.INITIAL_CLUSTER, String.join(",", members),
-                        Setting.INITIAL_CLUSTER_TOKEN, "etcd-" + Long.toHexString(restore.clusterId()))
+                        Setting.NAME,
+                        name,
+                        Setting.DATA_DIR,
+                        staging.toString(),
+                        Setting.INITIAL_ADVERTISE_PEER_URLS,
+                        ownUrls,
+                        Setting.INITIAL_CLUSTER,
+                        String.join(",", members),
+                        Setting.INITIAL_CLUSTER_TOKEN,
+                        "etcd-" + Long.toHexString(restore.clusterId()))
                 .forEach((setting, value) -> settings.put(setting, value, "etcd's restore"));
         try {
             return ConfigReader.readForRestore(null, settings, Map.of());

@@ -48,8 +48,6 @@ public record MemoryNeed(long indexBytes, long compactedBytes) {
         return List.of("this machine gives a server too little memory for the data: it would "
                 + (indexBytes > here.ceilingBytes() ? "not start" : "reject writes") + ". Start each server with "
                 + IndexMemory.settingFor(indexBytes) + ", on a machine with that memory."
-                + (compactedBytes < here.limitBytes()
-                        ? " Or restore without the history: omit --keep-revision."
-                        : ""));
+                + (compactedBytes < here.limitBytes() ? " Or restore without the history: omit --keep-revision." : ""));
     }
 }

@@ -52,8 +52,8 @@ record NameChange(ServerConfig config, Identity known) {
             return "--initial-cluster lists both names";
         }
         if (members.members().stream()
-                .anyMatch(id ->
-                        !id.equals(known.self()) && Member.of(id, members).name().equals(config.name()))) {
+                .anyMatch(id -> !id.equals(known.self())
+                        && Member.of(id, members).name().equals(config.name()))) {
             return "another member has that name";
         }
         if (members.members().equals(List.of(known.self()))) {

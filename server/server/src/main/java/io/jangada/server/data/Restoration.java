@@ -177,8 +177,8 @@ public final class Restoration {
 
     /**
      * Returns the identity, which contains the backup's random number. So it is the same on all members, but differs
-     * from clusters that were created without a backup or from another one. Members that keep the revision have
-     * another state than those that raise it, so they must not form one cluster either.
+     * from clusters that were created without a backup or from another one. Members that keep the revision have another
+     * state than those that raise it, so they must not form one cluster either.
      */
     private Identity identity(BackupHeader header) {
         return Identity.ofFounder(
@@ -191,8 +191,7 @@ public final class Restoration {
      * Writes a log that starts after a snapshot of the state. The term is at least that of the snapshot, so no earlier
      * term can elect a leader. Skipped terms make the first leader start an epoch.
      */
-    private void write(Path path, Identity self, BackupHeader header, BackupWriter.Content content)
-            throws IOException {
+    private void write(Path path, Identity self, BackupHeader header, BackupWriter.Content content) throws IOException {
         long index = Math.max(1, header.index());
         long term = Math.max(1, header.term());
         LogIdentity owner = new LogIdentity(self.cluster(), self.self());

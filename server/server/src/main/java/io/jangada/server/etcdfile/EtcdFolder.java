@@ -135,7 +135,8 @@ public record EtcdFolder(Path database, Path log) {
         String own = "";
         List<String> members = new ArrayList<>();
         for (UnknownFieldSet addition : additions) {
-            JsonObject member = JsonParser.parseString(EtcdLog.bytes(addition, 4).toStringUtf8())
+            JsonObject member = JsonParser.parseString(
+                            EtcdLog.bytes(addition, 4).toStringUtf8())
                     .getAsJsonObject();
             String name = member.get("name").getAsString();
             own = EtcdLog.number(addition, 3) == entries.memberId() ? name : own;

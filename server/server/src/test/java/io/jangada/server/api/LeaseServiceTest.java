@@ -156,9 +156,7 @@ class LeaseServiceTest {
     }
 
     private LeaseRenewals newRenewals() {
-        return new LeaseRenewals(
-                port.backend().writes(),
-                Duration.ofSeconds(60));
+        return new LeaseRenewals(port.backend().writes(), Duration.ofSeconds(60));
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.jangada.server.api;
 
-import io.jangada.server.cluster.Writes;
-import java.util.concurrent.CompletableFuture;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.grpc.GrpcClientBuilder;
 import com.linecorp.armeria.client.grpc.GrpcClients;
@@ -25,6 +23,7 @@ import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
+import io.jangada.server.cluster.Writes;
 import io.jangada.server.config.ApiVersion;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ClientListeners;
@@ -38,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** A client port on a free port of this machine, with a store in memory and a {@link FakeNode}. */
 public final class TestPort implements AutoCloseable {

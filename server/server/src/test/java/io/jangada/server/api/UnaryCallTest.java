@@ -3,16 +3,16 @@ package io.jangada.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.core.model.NodeId;
-import io.jangada.server.TestMember;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
+import io.jangada.core.model.NodeId;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
+import io.jangada.server.TestMember;
 import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.config.ClientListeners;
@@ -160,7 +160,10 @@ class UnaryCallTest {
                         ProtoUtils.<Message>marshaller(PutResponse.getDefaultInstance()))
                 .build();
         ServerServiceDefinition puts = ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
-                .addMethod(method, UnaryCall.handler("put", member.backend(), Duration.ZERO, (request, call) -> service.accept(call)))
+                .addMethod(
+                        method,
+                        UnaryCall.handler(
+                                "put", member.backend(), Duration.ZERO, (request, call) -> service.accept(call)))
                 .build();
         GrpcServices services = new GrpcServices(
                 name -> puts,

@@ -2,7 +2,6 @@ package io.jangada.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Random;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.auth.AuthState;
@@ -15,6 +14,7 @@ import io.jangada.server.net.ClientBudget.Use;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;

@@ -2,7 +2,6 @@ package io.jangada.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.TestMember;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
@@ -11,6 +10,7 @@ import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.PutRequest;
+import io.jangada.server.TestMember;
 import io.jangada.server.config.HistoryLimit;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerException;
@@ -170,8 +170,7 @@ class AutoCompactionTest {
     private AutoCompaction compaction(HistoryLimit first) {
         limit = first;
         Clock clock = () -> nowNanos;
-        return new AutoCompaction(
-                node, store, TestMember.writesOf(node, store, clock), timer, () -> limit);
+        return new AutoCompaction(node, store, TestMember.writesOf(node, store, clock), timer, () -> limit);
     }
 
     private void check(AutoCompaction compaction, int times) {

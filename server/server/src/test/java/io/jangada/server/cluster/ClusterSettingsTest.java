@@ -89,7 +89,8 @@ class ClusterSettingsTest {
                         .map(archive -> archive.url() + " " + archive.retention())
                         .orElse(""))
                 .toList();
-        String kept = archives.get((int) cluster.archiveKeeper(NodeId.of(leader)).value() - 1);
+        String kept =
+                archives.get((int) cluster.archiveKeeper(NodeId.of(leader)).value() - 1);
         assertThat(kept)
                 .as(seed)
                 .isEqualTo(

@@ -2,7 +2,6 @@ package io.jangada.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.TestMember;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Timing;
@@ -14,6 +13,7 @@ import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.LeaseRenewRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
+import io.jangada.server.TestMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;

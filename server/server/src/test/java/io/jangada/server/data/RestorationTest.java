@@ -11,6 +11,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.RecoveryRequest;
+import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
@@ -107,8 +108,7 @@ class RestorationTest {
                 .doesNotContainAnyElementsOf(anew.initial().voters());
         assertThat(first.token()).isEqualTo("t");
         Identity other = Restoration.run(
-                        new BackupFile(file),
-                        config("n1", "another", folder.resolve("other"), MEMBERS))
+                        new BackupFile(file), config("n1", "another", folder.resolve("other"), MEMBERS))
                 .identity();
         assertThat(other.cluster()).isNotEqualTo(first.cluster());
     }
@@ -125,10 +125,7 @@ class RestorationTest {
                 assertThat(Files.getAttribute(made, "unix:uid")).as("%s", made).isEqualTo(65_534);
             }
         }
-        assertThat(restore("n2", "t").warnings())
-                .singleElement()
-                .asString()
-                .contains("chown -R");
+        assertThat(restore("n2", "t").warnings()).singleElement().asString().contains("chown -R");
     }
 
     @Test
@@ -143,7 +140,7 @@ class RestorationTest {
 
     @Test
     void dataBeyondThisHeapGetsAWarningWithASetting() {
-        long limit = KeyValueStore.maxIndexBytes();
+        long limit = IndexMemory.ofThisProcess().limitBytes();
         assertThat(new MemoryNeed(limit - 1, 0).warnings()).isEmpty();
         assertThat(new MemoryNeed(limit, limit).warnings())
                 .singleElement()
@@ -219,8 +216,7 @@ class RestorationTest {
     }
 
     private Restoration.Restored restore(String name, String token) {
-        return Restoration.run(
-                new BackupFile(file), config(name, token, folder.resolve(name), MEMBERS));
+        return Restoration.run(new BackupFile(file), config(name, token, folder.resolve(name), MEMBERS));
     }
 
     private static ServerConfig config(String name, String token, Path data, String members) {

@@ -46,9 +46,8 @@ public final class SampleEtcdFolder {
     }
 
     private Path database(long index, String value, int pageBytes) throws IOException {
-        KeyValue.Builder version = KeyValue.newBuilder()
-                .setKey(ByteString.copyFromUtf8("k"))
-                .setValue(ByteString.copyFromUtf8(value));
+        KeyValue.Builder version =
+                KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("k")).setValue(ByteString.copyFromUtf8(value));
         byte[] stored = version.setCreateRevision(2)
                 .setModRevision(2)
                 .setVersion(1)

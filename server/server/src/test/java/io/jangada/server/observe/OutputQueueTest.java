@@ -24,8 +24,9 @@ class OutputQueueTest {
         queue.add(0, 0, reader::acquireUninterruptibly);
         long droppedBefore = OutputQueue.droppedLines();
 
-        List<String> lines =
-                IntStream.range(0, 2000).mapToObj(i -> i + " " + "x".repeat(1000)).toList();
+        List<String> lines = IntStream.range(0, 2000)
+                .mapToObj(i -> i + " " + "x".repeat(1000))
+                .toList();
         lines.forEach(out::println);
         queue.flush(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(10));
         assertThat(read.size()).isZero();

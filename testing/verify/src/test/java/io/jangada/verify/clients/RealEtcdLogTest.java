@@ -78,8 +78,7 @@ final class RealEtcdLogTest {
     @Timeout(600)
     void exactlyTheWritesThatChangeSomethingAreMissed(@TempDir Path folder) throws IOException {
         Path program = EtcdProcess.program().orElseGet(() -> abort("etcd is not installed"));
-        EtcdFolder copy = new EtcdFolder(
-                folder.resolve("db"), Files.createDirectories(folder.resolve("member/wal")));
+        EtcdFolder copy = new EtcdFolder(folder.resolve("db"), Files.createDirectories(folder.resolve("member/wal")));
         try (EtcdProcess etcd = EtcdProcess.start(program, folder)) {
             Etcdctl ctl = new Etcdctl(folder, etcd.endpoints()).patient();
             String lease = "";

@@ -97,7 +97,9 @@ final class SlowCatchUpTest {
                 Waiting.until(
                         "the member serves a rescue",
                         LIMIT,
-                        () -> LocalCommand.run("get", "key", "--serializable", first).exitCode() == 0,
+                        () -> LocalCommand.run("get", "key", "--serializable", first)
+                                        .exitCode()
+                                == 0,
                         cluster::logs);
                 Thread.sleep(CATCH_UP.toMillis());
                 cluster.nodes().subList(1, 3).forEach(ServerNode::start);

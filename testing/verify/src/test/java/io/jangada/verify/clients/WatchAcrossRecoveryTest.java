@@ -51,7 +51,9 @@ final class WatchAcrossRecoveryTest {
             Waiting.until(
                     "the second member answers",
                     LIMIT,
-                    () -> LocalCommand.run("get", "k", "--serializable", "--endpoints=" + direct).exitCode() == 0,
+                    () -> LocalCommand.run("get", "k", "--serializable", "--endpoints=" + direct)
+                                    .exitCode()
+                            == 0,
                     cluster::logs);
             long raised;
             try (EndpointConnection connection = direct.connect()) {

@@ -45,7 +45,8 @@ final class BlockedOutputTest {
                 "--listen-client-urls=http://" + client,
                 "--advertise-client-urls=http://" + client,
                 "--listen-peer-urls=http://127.0.0.1:" + ports.get(1)));
-        try (RandomAccessFile reader = new RandomAccessFile(folder.resolve("pipe").toFile(), "rw");
+        try (RandomAccessFile reader =
+                        new RandomAccessFile(folder.resolve("pipe").toFile(), "rw");
                 ChildProcess server = ChildProcess.start(command, folder, Map.of(), folder.resolve("dd.log"))) {
             Waiting.until("health", LIMIT, () -> HealthProbe.isHealthy(client), server::log);
             assertThat(LocalCommand.run("put", "key", "value", "--endpoints=" + client, "--timeout=60000")

@@ -2,7 +2,6 @@ package io.jangada.verify.fuzz;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.jangada.server.cluster.Writes;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -32,6 +31,7 @@ import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
+import io.jangada.server.cluster.Writes;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.HttpUrl;
@@ -123,9 +123,8 @@ abstract class ClientPortTarget implements FuzzTarget {
         node = new ReadOnlyNode(real);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 1_000, Clock.SYSTEM);
-        ClusterView view = new ClusterView(identity.cluster(), identity.self(), () -> real.status()
-                        .raft()
-                        .membership());
+        ClusterView view = new ClusterView(
+                identity.cluster(), identity.self(), () -> real.status().raft().membership());
         Backend backend = new Backend(
                 node,
                 store,

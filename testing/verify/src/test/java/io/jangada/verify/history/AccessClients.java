@@ -1,11 +1,10 @@
 package io.jangada.verify.history;
 
-import io.jangada.etcd.rpc.MemberListRequest;
-import io.jangada.etcd.admin.StateRequest;
-import io.jangada.etcd.admin.AdminGrpc;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.jangada.etcd.admin.AdminGrpc;
+import io.jangada.etcd.admin.StateRequest;
 import io.jangada.etcd.auth.Permission;
 import io.jangada.etcd.rpc.AlarmRequest;
 import io.jangada.etcd.rpc.AlarmType;
@@ -21,6 +20,7 @@ import io.jangada.etcd.rpc.AuthenticateRequest;
 import io.jangada.etcd.rpc.ClusterGrpc;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
+import io.jangada.etcd.rpc.MemberListRequest;
 import io.jangada.etcd.rpc.MemberRemoveRequest;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
@@ -174,18 +174,13 @@ final class AccessClients extends ServiceClient {
 
     private void logIn(KvMember member) {
         if (enabled.mayBe(false, loginNanos)) {
-            call(
-                    member,
-                    SimCall.ANONYMOUS,
-                    AuthGrpc.getAuthenticateMethod(),
-                    LOGIN,
-                    reply -> {
-                        if (reply.isOk()) {
-                            token = reply.first().getToken();
-                            loginNanos = member.hadLeaderSince(reply.sentNanos()) ? reply.sentNanos() : 0;
-                            cluster.members().forEach(this::probe);
-                        }
-                    });
+            call(member, SimCall.ANONYMOUS, AuthGrpc.getAuthenticateMethod(), LOGIN, reply -> {
+                if (reply.isOk()) {
+                    token = reply.first().getToken();
+                    loginNanos = member.hadLeaderSince(reply.sentNanos()) ? reply.sentNanos() : 0;
+                    cluster.members().forEach(this::probe);
+                }
+            });
         }
     }
 

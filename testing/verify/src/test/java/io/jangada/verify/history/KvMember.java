@@ -2,10 +2,6 @@ package io.jangada.verify.history;
 
 import static java.util.Objects.requireNonNull;
 
-import java.time.Instant;
-import io.jangada.server.cluster.Writes;
-import java.time.InstantSource;
-import java.util.Random;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -35,6 +31,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
+import io.jangada.server.cluster.Writes;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.net.Account;
 import io.jangada.server.net.Charge;
@@ -49,9 +46,12 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 
 /** A process of a simulated server: the production node, store, services and jobs, without ports and threads. */
 final class KvMember implements SimProcess {
@@ -97,7 +97,8 @@ final class KvMember implements SimProcess {
         services = new ApiServices(backend, streams, usage);
         rules = ApiServices.limits(backend);
         account = requireNonNull(backend.budget().open(InetAddress.getLoopbackAddress(), threads));
-        ServerJobs jobs = new ServerJobs(backend, cluster.config(), () -> threads, usage, null, state -> {}, streams::endCurrent);
+        ServerJobs jobs =
+                new ServerJobs(backend, cluster.config(), () -> threads, usage, null, state -> {}, streams::endCurrent);
         threads.execute(() -> jobs.begin(List.of(), () -> {}, () -> {}));
     }
 
@@ -133,9 +134,9 @@ final class KvMember implements SimProcess {
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 1_000, clock);
         ClusterView view = new ClusterView(
-                        new ClusterId(1),
-                        id,
-                        () -> cluster.described(node.status().raft().membership()));
+                new ClusterId(1),
+                id,
+                () -> cluster.described(node.status().raft().membership()));
         return new Backend(
                 node,
                 store,

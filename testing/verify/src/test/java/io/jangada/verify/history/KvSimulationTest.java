@@ -58,7 +58,8 @@ class KvSimulationTest {
         List<String> checkers = List.of("NoRevisionReturns", "NoSkippedChange", "NoStaleComparison", "NoSecondHolder");
         Set<String> missing = new TreeSet<>(checkers);
         for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
-            for (String violation : RestoreDraw.run(seed, PlantedBug.KEPT_REVISION).violations()) {
+            for (String violation :
+                    RestoreDraw.run(seed, PlantedBug.KEPT_REVISION).violations()) {
                 missing.removeIf(violation::startsWith);
             }
         }

@@ -128,7 +128,8 @@ final class RestoreClients extends ServiceClient {
         send(KVGrpc.getTxnMethod(), request, reply -> {
             boolean swapped = reply.isOk() && reply.first().getSucceeded();
             if (swapped) {
-                KeyValue replaced = reply.first().getResponses(0).getResponsePut().getPrevKv();
+                KeyValue replaced =
+                        reply.first().getResponses(0).getResponsePut().getPrevKv();
                 cluster.require(
                         replaced.getValue().equals(seen.getValue()),
                         "NoStaleComparison",
@@ -157,7 +158,8 @@ final class RestoreClients extends ServiceClient {
                     cluster.require(
                             !event.hasPrevKv() || event.getPrevKv().equals(last),
                             "NoSkippedChange",
-                            () -> "a watch has missed the value before revision " + event.getKv().getModRevision());
+                            () -> "a watch has missed the value before revision "
+                                    + event.getKv().getModRevision());
                     last = event.getKv();
                 }
             }
@@ -192,8 +194,10 @@ final class RestoreClients extends ServiceClient {
         private void grant() {
             key = ByteString.EMPTY;
             lease = nextLease++;
-            LeaseGrantRequest request =
-                    LeaseGrantRequest.newBuilder().setID(lease).setTTL(TTL_SECONDS).build();
+            LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
+                    .setID(lease)
+                    .setTTL(TTL_SECONDS)
+                    .build();
             send(LeaseGrpc.getLeaseGrantMethod(), request, reply -> {
                 validUntilNanos = reply.isOk() ? reply.sentNanos() + TTL_NANOS : 0;
                 step();
@@ -240,8 +244,10 @@ final class RestoreClients extends ServiceClient {
         }
 
         private void requireSoleHolder() {
-            List<Long> leases =
-                    holders.stream().filter(Holder::holds).map(each -> each.lease).toList();
+            List<Long> leases = holders.stream()
+                    .filter(Holder::holds)
+                    .map(each -> each.lease)
+                    .toList();
             cluster.require(leases.size() < 2, "NoSecondHolder", () -> "the leases " + leases + " hold the lock");
         }
     }

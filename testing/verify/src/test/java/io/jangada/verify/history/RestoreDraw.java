@@ -163,7 +163,8 @@ final class RestoreDraw {
 
     private boolean hasAlarm() {
         return servers.stream()
-                .anyMatch(server -> !requireNonNull(server.member).store().alarms().isEmpty());
+                .anyMatch(server ->
+                        !requireNonNull(server.member).store().alarms().isEmpty());
     }
 
     private void saveBackup() throws IOException {
@@ -216,7 +217,8 @@ final class RestoreDraw {
             chosen = other;
             best = second;
         }
-        List<NodeId> voters = servers.stream().map(server -> server.owner.node()).toList();
+        List<NodeId> voters =
+                servers.stream().map(server -> server.owner.node()).toList();
         Membership remaining =
                 ForcedMembership.only(requireNonNull(best.membership()).membership(), voters);
         ForcedMembership.append(chosen.disk, logOptions, remaining, best.nextTerm());

@@ -1,6 +1,5 @@
 package io.jangada.server.api.call;
 
-import io.jangada.server.cluster.Writes;
 import io.jangada.api.RaftNode;
 import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.core.config.Timing;
@@ -13,6 +12,7 @@ import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.LocalMember;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.Rebuild;
+import io.jangada.server.cluster.Writes;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
