@@ -123,7 +123,8 @@ final class PeerSettings {
         if (protection.secret() != null && !protection.acceptsPlainText() && !transport.peersProveCredential()) {
             transport.close();
             throw new IllegalStateException("Cannot combine secret() with this transport(): it does not check its"
-                    + " peers. If it wraps a TcpTransport, forward peersProveCredential(). Otherwise remove secret()");
+                    + " peers. If it wraps a TcpTransport, forward peersProveCredential(). Otherwise remove secret(),"
+                    + " and call it on the builder of each RemoteServer and AdminServer");
         }
         return transport;
     }

@@ -9,12 +9,15 @@ import static io.jangada.rig.Outcomes.untilFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.LogLines;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.contract.ContractNodes.Trio;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import java.nio.file.Path;
@@ -113,6 +116,21 @@ final class DivergenceContractTest {
             assertThat(node.status().ready()).isTrue();
             SnapshotMeta taken = node.takeSnapshot().get();
             assertThatThrownBy(() -> node.exportSnapshot(taken)).isInstanceOf(SnapshotFailedException.class);
+        }
+    }
+
+    @Test
+    void aSuspectedLeaderLogsWhyItSendsNoSnapshot() throws Exception {
+        Trio<String> group = readyTrio(id -> new Digested());
+        group.all().forEach(this::mislead);
+        propose(group.leader(), "random");
+        group.leader().compareStates(MINUTE).get();
+        group.leader().takeSnapshot().get();
+        nodes.joining(4, new Digested());
+        try (LogLines log = new LogLines("io.jangada.node.compare")) {
+            MembershipStep add = new MembershipStep.AddLearner(NodeId.of(4), nodes.info(4));
+            group.leader().changeMembership(MembershipChange.of(add), MINUTE).get();
+            assertThat(log.await("sends no snapshot to [4]")).contains("Remove the wrong members", "digest");
         }
     }
 

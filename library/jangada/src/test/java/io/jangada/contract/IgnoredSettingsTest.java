@@ -9,8 +9,10 @@ import io.jangada.MemberList;
 import io.jangada.RaftHost;
 import io.jangada.rig.RealRig;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.Secrets;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -81,6 +83,20 @@ final class IgnoredSettingsTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> rig.start(custom))
                 .withMessageContainingAll("transport()", "Remove alsoListen()");
+    }
+
+    @Test
+    void aTransportThatChecksNoPeersLeavesTheSecretToTheServers() throws IOException {
+        Path secret = rig.path("group.secret");
+        Secrets.create(secret);
+        Jangada<String> custom = Jangada.builder(new WordList())
+                .self(1, "127.0.0.1:0")
+                .inMemory()
+                .transport(new CuttableNetwork())
+                .secret(secret);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> rig.start(custom))
+                .withMessageContainingAll("peersProveCredential()", "RemoteServer", "AdminServer");
     }
 
     @Test

@@ -138,6 +138,21 @@ class ReplicatedTimersTest {
     }
 
     @Test
+    void aDistantTimerRunsIfAllClocksAreSetPastItAndThatOfTheLeaderFirst() {
+        long day = 86_400_000;
+        LocalNode<String> leader = group.elect();
+        CompletableFuture<String> set = set(leader, day);
+        group.skewMillis.put(Group.idOf(leader), day);
+        group.pass(15_000);
+        assertThat(set).isCompleted();
+        assertThat(rungOnAll()).isEmpty();
+
+        group.membership.members().forEach(id -> group.skewMillis.put(id, day));
+        group.pass(45_000);
+        assertThat(rungOnAll()).startsWith("[86400000 at ");
+    }
+
+    @Test
     void aDistantTimerCausesOneSurvey() {
         CompletableFuture<String> set = set(group.elect(), 86_400_000);
         group.settle();

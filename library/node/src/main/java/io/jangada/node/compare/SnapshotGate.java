@@ -1,5 +1,7 @@
 package io.jangada.node.compare;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.RaftStatus;
 import io.jangada.core.event.Effects;
 import io.jangada.core.model.NodeId;
@@ -9,12 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds the pieces of a snapshot until this leader has compared its state, so that a suspect sends none. Only for the
  * thread of the loop.
  */
 final class SnapshotGate {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotGate.class);
+
     private final Map<NodeId, Effects.ReadChunk> held = new TreeMap<>();
 
     /** Snapshots up to this index need no further comparison. */
@@ -26,6 +32,7 @@ final class SnapshotGate {
     private long openUntilNanos = Long.MIN_VALUE;
 
     private boolean waits;
+    private boolean warned;
 
     void hold(Effects.ReadChunk chunk) {
         held.put(chunk.peer(), chunk);
@@ -41,7 +48,16 @@ final class SnapshotGate {
                 .removeIf(chunk -> !status.leads()
                         || chunk.term() != status.term()
                         || !turn.members().isMember(chunk.peer()));
-        if (held.isEmpty() || comparisons.isSuspect(turn)) {
+        boolean refuses = !held.isEmpty() && comparisons.isSuspect(turn);
+        if (refuses && !warned) {
+            LOG.warn(
+                    inGroup("node {} sends no snapshot to {}, because its state differs from that of another member."
+                            + " Remove the wrong members, or correct the digest and change digestFormat()"),
+                    turn.self(),
+                    List.copyOf(held.keySet()));
+        }
+        warned = refuses;
+        if (held.isEmpty() || refuses) {
             return;
         }
         boolean open = turn.nowNanos() < openUntilNanos || !canCompare(turn);

@@ -56,7 +56,8 @@ public final class GroupTime {
 
     /**
      * As {@link #epochMillis}, for a caller that only waits for a later time. The latest survey may be as old as the
-     * rest of that wait, so a distant timer causes few surveys.
+     * rest of that wait, so a distant timer causes few surveys. That applies only while the clock of this node agrees
+     * with the group: otherwise the other clocks may be about to follow it.
      */
     long epochMillisFor(long dueMillis, long nowNanos) {
         Reading reading = latest;
@@ -68,7 +69,8 @@ public final class GroupTime {
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - reading.nanos);
         boolean jumped = Math.abs(ownMillis - reading.ownMillis - ageMillis) > TOLERANCE_MILLIS;
         long millis = Math.max(0, ownMillis + reading.correctionMillis);
-        boolean isDistant = reading.uncertaintyMillis == 0 && dueMillis > millis + Math.max(ageMillis, VALID_MILLIS);
+        boolean agrees = reading.uncertaintyMillis == 0 && reading.correctionMillis == 0;
+        boolean isDistant = agrees && dueMillis > millis + Math.max(ageMillis, VALID_MILLIS);
         if (jumped || (ageMillis > VALID_MILLIS && !isDistant)) {
             ask();
             return UNKNOWN;
