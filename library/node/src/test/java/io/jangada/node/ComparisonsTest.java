@@ -317,6 +317,44 @@ class ComparisonsTest {
         assertThat(count(3).count).isEqualTo(130);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRemovalOfTheOtherSuspectGivesTheStateToTheMemberThatItNeeds(boolean thirdDiffers) {
+        start(3, 0);
+        if (thirdDiffers) {
+            count(1).count = 100;
+            count(3).count = 200;
+            compare(1);
+        }
+        count(1).count = 100;
+        leaveThirdBehindASnapshot();
+        group.pass(70_000);
+
+        await(group.node(1).changeMembership(MembershipChange.of(new MembershipStep.Remove(NodeId.of(2))), MINUTE));
+        write(1);
+        group.pass(1_000);
+        assertThat(count(3).count).isEqualTo(131);
+    }
+
+    @Test
+    void aSuspectThatIsBeingRemovedLeavesTheSnapshotToItsSuccessor() {
+        start(3, 0);
+        count(1).count = 100;
+        leaveThirdBehindASnapshot();
+        group.pass(70_000);
+
+        MembershipChange change = MembershipChange.of(new MembershipStep.Remove(NodeId.of(1)));
+        CompletableFuture<?> removal = group.node(1).changeMembership(change, MINUTE);
+        group.pass(20_000);
+        assertThat(removal).isNotDone();
+        assertThat(count(3).count).isEqualTo(1);
+
+        group.cutOff.add(NodeId.of(1));
+        group.pass(20_000);
+        assertThat(count(3).count).isEqualTo(31);
+        assertThat(status(2).raft().currentMembership().members()).isEqualTo(ids(2, 3));
+    }
+
     @Test
     void aRestartLetsTheLastSuspectGiveItsStateToTheMemberThatTheQuorumNeeds() {
         start(3, 0);

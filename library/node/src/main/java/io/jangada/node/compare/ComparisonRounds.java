@@ -18,6 +18,7 @@ import io.jangada.node.duty.Turn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +111,11 @@ final class ComparisonRounds {
     boolean isSuspect(Turn turn) {
         return verdict.isOutvoted()
                 || (published != null && published.suspects().contains(turn.self()));
+    }
+
+    /** See {@link Divergence#isChosenBy}. */
+    boolean isChosen(Turn turn, Set<NodeId> receivers) {
+        return !verdict.isOutvoted() && divergence.isChosenBy(turn.members(), receivers);
     }
 
     /** A new mark cancels the digests of the previous one, so it waits for them. */

@@ -85,6 +85,18 @@ final class Divergence {
         }
     }
 
+    /**
+     * Returns whether the open membership change chooses the state of this node: this node keeps its vote, and each
+     * member with another state loses its vote or is among the receivers of a snapshot. At least one loses its vote.
+     */
+    boolean isChosenBy(Membership members, Set<NodeId> receivers) {
+        Set<NodeId> leaving = new TreeSet<>(members.outgoing());
+        members.voters().forEach(leaving::remove);
+        return members.voters().contains(self)
+                && different.stream().anyMatch(leaving::contains)
+                && different.stream().allMatch(other -> leaving.contains(other) || receivers.contains(other));
+    }
+
     /** Clears a member that was removed or rebuilt. */
     void forget(NodeId member) {
         if (different.remove(member) && current != null) {

@@ -48,11 +48,14 @@ final class SnapshotGate {
                 .removeIf(chunk -> !status.leads()
                         || chunk.term() != status.term()
                         || !turn.members().isMember(chunk.peer()));
-        boolean refuses = !held.isEmpty() && comparisons.isSuspect(turn);
+        // The removal of the wrong members can need the receiver for its quorum, and so can any later mark.
+        boolean chosen = comparisons.isChosen(turn, held.keySet());
+        boolean refuses = !held.isEmpty() && !chosen && comparisons.isSuspect(turn);
         if (refuses && !warned) {
             LOG.warn(
                     inGroup("node {} sends no snapshot to {}, because its state differs from that of another member."
-                            + " Remove the wrong members, or correct the digest and change digestFormat()"),
+                            + " Remove the wrong members in one change while a right one leads, or correct the digest"
+                            + " and change digestFormat()"),
                     turn.self(),
                     List.copyOf(held.keySet()));
         }
@@ -60,7 +63,7 @@ final class SnapshotGate {
         if (held.isEmpty() || refuses) {
             return;
         }
-        boolean open = turn.nowNanos() < openUntilNanos || !canCompare(turn);
+        boolean open = chosen || turn.nowNanos() < openUntilNanos || !canCompare(turn);
         for (Effects.ReadChunk chunk : List.copyOf(held.values())) {
             if (open || chunk.snapshot().index() <= clearedIndex) {
                 clearedIndex = Math.max(clearedIndex, chunk.snapshot().index());
