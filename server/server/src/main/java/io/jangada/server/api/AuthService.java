@@ -102,6 +102,7 @@ final class AuthService {
                 .unary(AuthGrpc.getRoleListMethod(), "role list", this::roleList)
                 .waiting(AuthGrpc.getUserAddMethod(), "user add", this::userAdd)
                 .waiting(AuthGrpc.getUserChangePasswordMethod(), "user passwd", this::userChangePassword)
+                .unary(AuthGrpc.getAuthEnableMethod(), "auth enable", this::authEnable)
                 .unary(AuthGrpc.getAuthDisableMethod(), "auth disable", this::authDisable)
                 .unary(AuthGrpc.getUserDeleteMethod(), "user delete", this::userDelete)
                 .unary(AuthGrpc.getUserGrantRoleMethod(), "user grant-role", this::userGrantRole)

@@ -118,6 +118,7 @@ class RequestFieldsTest {
             String[] test = one.value().substring(SEE.length()).split("\\.", 2);
             assertThat(Stream.of(
                                     "src/test/java/io/jangada/server/api",
+                                    "../cli/src/test/java/io/jangada/cli",
                                     "../../testing/verify/src/test/java/io/jangada/verify/archive")
                             .map(folder -> Path.of(folder, test[0] + ".java"))
                             .filter(Files::exists))

@@ -160,7 +160,7 @@ class RequestLimitsTest {
         assertThat(call("Watch/Watch", compressed(malformed))).endsWith("user name is empty");
         assertThat(post("/v3/kv/put", "application/json", malformed).contentUtf8())
                 .contains("user name is empty");
-        assertThat(call("Maintenance/Status", compressed(new byte[0]))).isEqualTo("0 ");
+        assertThat(call("Auth/AuthStatus", compressed(new byte[0]))).isEqualTo("0 ");
     }
 
     /** All requests together would need twice the budget. */

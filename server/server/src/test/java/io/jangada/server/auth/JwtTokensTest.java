@@ -242,10 +242,13 @@ class JwtTokensTest {
                 .isEqualTo(CLAIMS);
 
         String own = tokens.issue(CLAIMS, AuthState.EMPTY);
-        assertThat(own).startsWith(content + ".");
+        String signed = own.substring(0, own.lastIndexOf('.'));
+        assertThat(signed).startsWith(content.substring(0, content.indexOf('.') + 1));
+        assertThat(new String(Base64.getUrlDecoder().decode(signed.substring(signed.indexOf('.') + 1)), StandardCharsets.US_ASCII))
+                .matches("\\{\"username\":\"alice\",\"revision\":7,\"exp\":1800000100,\"jti\":\"[\\w-]+\"}");
         other.initVerify(keys.getPublic());
-        other.update(content.getBytes(StandardCharsets.US_ASCII));
-        assertThat(other.verify(Base64.getUrlDecoder().decode(own.substring(content.length() + 1))))
+        other.update(signed.getBytes(StandardCharsets.US_ASCII));
+        assertThat(other.verify(Base64.getUrlDecoder().decode(own.substring(signed.length() + 1))))
                 .isTrue();
     }
 
