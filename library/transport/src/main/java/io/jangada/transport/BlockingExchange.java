@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** One request to the peer port of a node whose ids are unknown, and its answer. */
 record BlockingExchange(InetSocketAddress node, int timeoutMillis) {
     /** Returns the bytes after the accepting answer. Without credentials, uses plain text. */
-    byte[] run(byte[] request, PeerTls tls, @Nullable TlsSetup credentials) throws IOException {
-        if (credentials != null) {
+    byte[] run(byte[] request, @Nullable PeerTls tls, @Nullable TlsSetup credentials) throws IOException {
+        if (tls != null && credentials != null) {
             try (Socket socket = connect()) {
                 return exchange(encrypt(socket, credentials, tls), request);
             } catch (SSLException e) {

@@ -244,7 +244,9 @@ class JwtTokensTest {
         String own = tokens.issue(CLAIMS, AuthState.EMPTY);
         String signed = own.substring(0, own.lastIndexOf('.'));
         assertThat(signed).startsWith(content.substring(0, content.indexOf('.') + 1));
-        assertThat(new String(Base64.getUrlDecoder().decode(signed.substring(signed.indexOf('.') + 1)), StandardCharsets.US_ASCII))
+        assertThat(new String(
+                        Base64.getUrlDecoder().decode(signed.substring(signed.indexOf('.') + 1)),
+                        StandardCharsets.US_ASCII))
                 .matches("\\{\"username\":\"alice\",\"revision\":7,\"exp\":1800000100,\"jti\":\"[\\w-]+\"}");
         other.initVerify(keys.getPublic());
         other.update(signed.getBytes(StandardCharsets.US_ASCII));

@@ -149,12 +149,28 @@ class YamlFormsTest {
     }
 
     private ServerConfig etcd(String content) {
-        return withoutSources(EtcdSettings.read(Map.of("config-file", write(content).toString()), Map.of(), unused -> {}));
+        return withoutSources(
+                EtcdSettings.read(Map.of("config-file", write(content).toString()), Map.of(), unused -> {}));
     }
 
     /** The forms of the settings and their lines differ. */
     private static ServerConfig withoutSources(ServerConfig c) {
-        return new ServerConfig(c.name(), c.dataDir(), c.listeners(), c.advertiseClientUrls(), c.listenPeerUrls(), c.advertisePeerUrl(), c.mode(), c.members(), c.clusterToken(), c.timing(), c.limits(), c.security(), c.storage(), c.history(), Map.of());
+        return new ServerConfig(
+                c.name(),
+                c.dataDir(),
+                c.listeners(),
+                c.advertiseClientUrls(),
+                c.listenPeerUrls(),
+                c.advertisePeerUrl(),
+                c.mode(),
+                c.members(),
+                c.clusterToken(),
+                c.timing(),
+                c.limits(),
+                c.security(),
+                c.storage(),
+                c.history(),
+                Map.of());
     }
 
     private Path write(String content) {
