@@ -1,5 +1,8 @@
 package io.jangada.server.api;
 
+import io.jangada.server.config.OpenPorts;
+import java.net.InetSocketAddress;
+import io.netty.channel.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.etcd.admin.StateRequest;
@@ -46,6 +49,7 @@ final class Gate {
     private final Backend backend;
     private final CallAccess access;
     private final ActiveAlarms alarms;
+    private final boolean needsUsers;
 
     /** Whether a check applies to the start of a stream of requests, or to each of them. Other calls pass both. */
     private enum Scope {
@@ -64,6 +68,7 @@ final class Gate {
         this.backend = backend;
         this.access = new CallAccess(backend.access());
         this.alarms = backend.alarms();
+        this.needsUsers = OpenPorts.needUsers(backend.settings());
     }
 
     /**
@@ -135,7 +140,18 @@ final class Gate {
     }
 
     private @Nullable Status credentials(IncomingCall call, MethodDescriptor<?, ?> method, @Nullable Object request) {
+        if (needsUsers && !backend.access().state().isEnabled() && isFromOtherMachine(call.channel())) {
+            return ServerError.NEEDS_USERS.status();
+        }
         return access.errorFor(method.getFullMethodName(), String.valueOf(method.getServiceName()));
+    }
+
+    /** A program that connects to an address of its own machine gets that address as its source. */
+    private static boolean isFromOtherMachine(Channel connection) {
+        return connection.remoteAddress() instanceof InetSocketAddress remote
+                && connection.localAddress() instanceof InetSocketAddress own
+                && !remote.getAddress().isLoopbackAddress()
+                && !remote.getAddress().equals(own.getAddress());
     }
 
     /** A member with the alarm CORRUPT serves no keys, as in etcd. {@code Writes} handles the alarm NOSPACE. */

@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import java.util.Map;
 import io.jangada.transport.tls.Port;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -10,10 +11,10 @@ import java.util.stream.Stream;
 /**
  * Rejects the ports at which other machines could read or change data without a credential.
  *
- * <p>A peer port needs the secret or certificates, and a client port needs client certificates. Users and passwords do
- * not count: they are part of the data, so a new or restored cluster may have none.
+ * <p>A peer port needs the secret or certificates, and a client port needs TLS. Without client certificates, it also
+ * {@linkplain #needUsers needs users}. They are part of the data, so each call checks that.
  */
-final class OpenPorts {
+public final class OpenPorts {
     private static final String INDENT = "    ";
 
     private final ConfigReader reader;
@@ -24,6 +25,14 @@ final class OpenPorts {
         this.config = config;
     }
 
+    /** Returns whether these settings admit the calls of other machines only while authentication is enabled. */
+    public static boolean needUsers(Map<Setting, Settings.Given> given) {
+        Settings.Given waiver = given.get(Setting.INSECURE);
+        Settings.Given authorities = given.get(Setting.TRUSTED_CA_FILE);
+        return (waiver == null || !ConfigReader.meansTrue(waiver.value().strip()))
+                && (authorities == null || authorities.value().isBlank());
+    }
+
     /** Fails with the steps that protect all open ports, unless {@code insecure} is set. */
     void requireProtected() {
         if (reader.isTrue(Setting.INSECURE)) {
@@ -31,13 +40,12 @@ final class OpenPorts {
         }
         PeerTlsSettings tls = config.security().peers();
         boolean checksPeers = tls != null && (tls.files() != null || tls.secret() != null);
-        boolean checksClients = config.security().clients().authorities() != null;
         // With certificates or the secret, http:// needs peer-allow-plain-text, which is a waiver of its own.
         boolean peers = !checksPeers && config.listenPeerUrls().stream().anyMatch(OpenPorts::isExposed);
         List<Setting> open = new ArrayList<>();
         config.listeners().bySetting().forEach((setting, urls) -> {
             if (setting != Setting.LISTEN_METRICS_URLS
-                    && urls.stream().anyMatch(url -> !(url.secure() && checksClients) && isExposed(url))) {
+                    && urls.stream().anyMatch(url -> !url.secure() && isExposed(url))) {
                 open.add(setting);
             }
         });

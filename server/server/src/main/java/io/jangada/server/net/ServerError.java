@@ -40,6 +40,10 @@ public enum ServerError {
             Status.Code.RESOURCE_EXHAUSTED,
             "etcdserver: the disk of this member has too little free space to rewrite the store, or a backup keeps the"
                     + " data; free some space, or wait for the backup, and repeat"),
+    NEEDS_USERS(
+            Status.Code.PERMISSION_DENIED,
+            "etcdserver: nothing protects the data, so this member serves only its own machine. Run 'jangada auth"
+                    + " enable' there, or restart it with trusted-ca-file or insecure"),
     AUTH_NOT_ENABLED(Status.Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
     AUTH_FAILED(Status.Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
     INVALID_TOKEN(Status.Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),

@@ -57,8 +57,6 @@ class TlsSettingsTest {
             strings = {
                 "listen-client-urls=http://0.0.0.0:1",
                 "listen-client-http-urls=http://[::]:1",
-                "listen-client-urls=https://192.0.2.1:1 auto-tls=true",
-                "listen-client-urls=https://192.0.2.1:1 cert-file=a key-file=a",
                 "listen-client-urls=https://192.0.2.1:1,http://192.0.2.1:2 " + CLIENT_FILES,
                 "listen-peer-urls=http://127.0.0.1:1,http://192.0.2.1:1",
                 "listen-peer-urls=https://192.0.2.1:1 peer-auto-tls=true"
@@ -72,6 +70,8 @@ class TlsSettingsTest {
     @ValueSource(
             strings = {
                 "listen-metrics-urls=http://0.0.0.0:1",
+                "listen-client-urls=https://192.0.2.1:1 auto-tls=true",
+                "listen-client-urls=https://192.0.2.1:1 cert-file=a key-file=a",
                 "listen-client-urls=http://localhost:1,unix://a listen-peer-urls=http://[::ffff:127.0.0.1]:2",
                 "listen-client-urls=https://0.0.0.0:1,http://127.0.0.1:2 " + CLIENT_FILES,
                 "listen-peer-urls=https://0.0.0.0:1 " + FILES,

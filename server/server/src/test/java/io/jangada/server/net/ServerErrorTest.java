@@ -68,6 +68,10 @@ class ServerErrorTest {
                 "UNAVAILABLE etcdserver: another call has deleted the key of this lease during the wait. Repeat"
                         + " the call");
         table.put(
+                ServerError.NEEDS_USERS,
+                "PERMISSION_DENIED etcdserver: nothing protects the data, so this member serves only its own machine."
+                        + " Run 'jangada auth enable' there, or restart it with trusted-ca-file or insecure");
+        table.put(
                 ServerError.BEHIND_FULL_DISK,
                 "UNAVAILABLE etcdserver: this member has no disk space for the latest changes. Use another member, or"
                         + " free space");
