@@ -2,8 +2,18 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.jangada.cli.client.ClusterClient;
+import io.jangada.cli.client.KeyWatch;
+import io.jangada.cli.client.StreamClient;
+import io.jangada.etcd.admin.LogoutRequest;
+import io.jangada.etcd.rpc.WatchCreateRequest;
+import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.client.UserLogin;
 import io.jangada.server.command.ExitCode;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +38,36 @@ class UserOptionTest {
                 "user grant-role alice a",
                 "auth enable")) {
             terminal.succeeds((command + " --endpoints=" + endpoint).split(" ", -1));
+        }
+    }
+
+    /** A logout stands for the expiry of the token, which has the same error. */
+    @Test
+    void aLongCommandLogsInAgain() throws Exception {
+        try (TestCluster cluster = new TestCluster(folder, 1);
+                TestTerminal terminal = new TestTerminal()) {
+            ServerEndpoint server = ServerEndpoint.parse(cluster.endpoint(0), Duration.ofMinutes(1))
+                    .as(new UserLogin("root", "pw"));
+            ClusterClient client = new ClusterClient(List.of(server));
+            long lease = client.grant(600).getID();
+            Duration ttl = Duration.ofMinutes(10);
+            for (String command : List.of("user add root:pw", "auth enable", "put a 1 --user=root:pw")) {
+                terminal.succeeds((command + " --endpoints=" + server).split(" ", -1));
+            }
+            assertThat(client.keepAlive(lease, ttl).getTTL()).isPositive();
+
+            assertThat(server.admin().logout(LogoutRequest.getDefaultInstance())).isNotNull();
+            assertThat(client.keepAlive(lease, ttl).getTTL()).isPositive();
+
+            assertThat(server.admin().logout(LogoutRequest.getDefaultInstance())).isNotNull();
+            WatchCreateRequest watch = WatchCreateRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("a"))
+                    .setStartRevision(1)
+                    .build();
+            List<Integer> events = new ArrayList<>();
+            new KeyWatch(new StreamClient(List.of(server), notice -> {}), watch)
+                    .run(response -> !events.add(response.getEventsCount()));
+            assertThat(events).containsExactly(1);
         }
     }
 

@@ -3,6 +3,7 @@ package io.jangada.cli.client;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.jangada.core.model.ChangeRefusal;
+import io.jangada.kv.model.KvError;
 import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.net.MembershipErrors;
@@ -26,6 +27,10 @@ public final class EndpointLoop {
             ServerError.BEHIND_FULL_DISK.text(),
             ServerError.NOT_FOR_LEARNERS.text(),
             ServerError.NOT_LEADER.text());
+
+    /** These rejections precede any effect too. The token has expired or ended, or authentication has been enabled. */
+    private static final List<String> NEEDS_LOGIN =
+            List.of(ServerError.INVALID_TOKEN.text(), KvError.OLD_CREDENTIALS.text(), KvError.USER_EMPTY.text());
 
     private final List<ServerEndpoint> endpoints;
     private int current;
@@ -73,7 +78,7 @@ public final class EndpointLoop {
             for (int tried = 0; tried < endpoints.size(); tried++) {
                 ServerEndpoint endpoint = endpoints.get(current);
                 try {
-                    return call.apply(endpoint);
+                    return loggedIn(endpoint, call);
                 } catch (StatusRuntimeException e) {
                     String problem = describe(endpoint, e);
                     if (CallProblem.neverSent(e)) {
@@ -102,7 +107,7 @@ public final class EndpointLoop {
         List<String> unreachable = new ArrayList<>();
         for (ServerEndpoint endpoint : endpoints) {
             try {
-                outcomes.answers.put(endpoint.toString(), call.apply(endpoint));
+                outcomes.answers.put(endpoint.toString(), loggedIn(endpoint, call));
             } catch (StatusRuntimeException e) {
                 if (CallProblem.neverSent(e)) {
                     unreachable.add(CallProblem.unreachable(endpoint, e));
@@ -113,6 +118,23 @@ public final class EndpointLoop {
         }
         requireReached(unreachable);
         return outcomes;
+    }
+
+    /** Repeats the call once after a new login, because a command can run for longer than its token is valid. */
+    private static <T> T loggedIn(ServerEndpoint endpoint, Function<ServerEndpoint, T> call) {
+        try {
+            return call.apply(endpoint);
+        } catch (StatusRuntimeException e) {
+            if (needsLogin(String.valueOf(e.getStatus().getDescription())) && endpoint.discardToken()) {
+                return call.apply(endpoint);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns whether a new login can remove the cause of an error. The reason of a cancelled watch has a prefix. */
+    static boolean needsLogin(String error) {
+        return NEEDS_LOGIN.stream().anyMatch(error::endsWith);
     }
 
     private void requireReached(List<String> unreachable) {

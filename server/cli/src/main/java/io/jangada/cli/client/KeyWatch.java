@@ -1,5 +1,6 @@
 package io.jangada.cli.client;
 
+import io.grpc.Status;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
@@ -35,6 +36,9 @@ public final class KeyWatch {
 
     private boolean accept(WatchResponse response, Predicate<WatchResponse> receiver) {
         if (response.getCanceled()) {
+            if (EndpointLoop.needsLogin(response.getCancelReason())) {
+                throw Status.UNAUTHENTICATED.withDescription(reason(response)).asRuntimeException();
+            }
             throw new ClientException(ClientException.Kind.FAILED, reason(response));
         }
         int count = response.getEventsCount();

@@ -106,6 +106,14 @@ public final class ServerEndpoint {
                 : Optional.of(new ServerEndpoint(other, trust, timeout, login, null));
     }
 
+    /** Lets the next call of the user log in again. Returns false if this endpoint has no user. */
+    public boolean discardToken() {
+        if (login != null) {
+            login.discardToken();
+        }
+        return login != null;
+    }
+
     /** Returns the time limit of each call. */
     public Duration timeout() {
         return timeout;

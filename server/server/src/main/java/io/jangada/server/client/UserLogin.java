@@ -45,6 +45,11 @@ public final class UserLogin implements ClientInterceptor {
         };
     }
 
+    /** Lets the next call log in again. */
+    synchronized void discardToken() {
+        token = null;
+    }
+
     /** Returns the token; empty if the cluster needs none. */
     private synchronized String token(Channel server, @Nullable Deadline deadline) {
         String known = token;
