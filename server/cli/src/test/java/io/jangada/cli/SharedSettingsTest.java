@@ -38,6 +38,7 @@ class SharedSettingsTest {
     void aNewMemberGetsTheSettingsOfItsClusterAndOneAddressShowsItsProblems() throws Exception {
         Map<Setting, String> shared = Map.of(
                 Setting.CORS, "https://a.example",
+                Setting.INSECURE, "true",
                 Setting.QUOTA_BACKEND_BYTES, "4000000000",
                 Setting.WAL_DIR, folder.resolve("n1-log").toString());
         try (TestCluster cluster = new TestCluster(folder, 1, null, shared)) {
@@ -47,6 +48,7 @@ class SharedSettingsTest {
             String peer = "--peer-url=http://127.0.0.1:" + ports.get(0);
             assertThat(run("member", "add", first, "n2", "--learner", peer)).isZero();
             assertThat(output).contains("n2-log", "quota-backend-bytes: 4000000000");
+            assertThat(output).doesNotContain("insecure");
             Path file = Files.write(
                     folder.resolve("n2.yaml"),
                     output.lines().filter(line -> line.matches("  [a-z-]+: .*")).toList());
@@ -100,6 +102,13 @@ class SharedSettingsTest {
             assertThat(folder.toFile().list()).containsExactly("a.yaml");
 
             Files.writeString(file, output);
+            assertThat(run("server", "--check", "--insecure")).isZero();
+            assertThat(output).doesNotContainPattern("(?m)^insecure");
+            for (String open : List.of("--listen-client-urls", "--listen-peer-urls")) {
+                assertThat(run("server", "--check", "--insecure", open + "=http://0.0.0.0:2400"))
+                        .isZero();
+                assertThat(output).containsPattern("(?m)^insecure: true");
+            }
             assertThat(run("server", "--check", "--config=" + file)).as(output).isZero();
             assertThat(run("server", "--check", "--config=" + file, "--log-level=loud"))
                     .isEqualTo(ExitCode.USAGE);

@@ -329,7 +329,7 @@ public final class JangadaServer implements AutoCloseable {
                 config.timing(),
                 config.storage().retained(),
                 startArchive(started, clusterView),
-                config.given());
+                config.worthCopying());
     }
 
     private @Nullable ArchiveThreads startArchive(NodeFactory.Started started, ClusterView view) throws IOException {

@@ -23,6 +23,8 @@ public final class ConfigText {
                 lines.add("# " + setting.key() + ": " + defaultOf(setting, config));
             } else if (setting == Setting.INITIAL_CLUSTER_TOKEN) {
                 lines.add("# " + setting.key() + ": hidden  # " + given.place());
+            } else if (setting == Setting.INSECURE && !OpenPorts.existIn(config)) {
+                lines.add("# " + setting.key() + ": not needed  # " + given.place());
             } else {
                 lines.add(line(setting.key(), given.value().strip()) + "  # " + given.place());
             }

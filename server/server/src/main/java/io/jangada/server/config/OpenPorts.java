@@ -29,11 +29,30 @@ final class OpenPorts {
         if (reader.isTrue(Setting.INSECURE)) {
             return;
         }
+        boolean peers = isOpenToPeers(config);
+        List<Setting> open = openToClients(config);
+        if (peers || !open.isEmpty()) {
+            throw reader.invalid(
+                    open.isEmpty() ? Setting.LISTEN_PEER_URLS : open.get(0),
+                    "it is no loopback address and does not check its callers, so anyone could change all data",
+                    advice(open, peers).toArray(String[]::new));
+        }
+    }
+
+    /** Returns whether a configuration needs {@code insecure}. */
+    static boolean existIn(ServerConfig config) {
+        return isOpenToPeers(config) || !openToClients(config).isEmpty();
+    }
+
+    private static boolean isOpenToPeers(ServerConfig config) {
         PeerTlsSettings tls = config.security().peers();
         boolean checksPeers = tls != null && (tls.files() != null || tls.secret() != null);
-        boolean checksClients = config.security().clients().authorities() != null;
         // With certificates or the secret, http:// needs peer-allow-plain-text, which is a waiver of its own.
-        boolean peers = !checksPeers && config.listenPeerUrls().stream().anyMatch(OpenPorts::isExposed);
+        return !checksPeers && config.listenPeerUrls().stream().anyMatch(OpenPorts::isExposed);
+    }
+
+    private static List<Setting> openToClients(ServerConfig config) {
+        boolean checksClients = config.security().clients().authorities() != null;
         List<Setting> open = new ArrayList<>();
         config.listeners().bySetting().forEach((setting, urls) -> {
             if (setting != Setting.LISTEN_METRICS_URLS
@@ -41,12 +60,7 @@ final class OpenPorts {
                 open.add(setting);
             }
         });
-        if (peers || !open.isEmpty()) {
-            throw reader.invalid(
-                    open.isEmpty() ? Setting.LISTEN_PEER_URLS : open.get(0),
-                    "it is no loopback address and does not check its callers, so anyone could change all data",
-                    advice(open, peers).toArray(String[]::new));
-        }
+        return open;
     }
 
     private static boolean isExposed(HttpUrl url) {

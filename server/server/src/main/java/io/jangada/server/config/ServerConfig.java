@@ -4,6 +4,7 @@ import io.jangada.backup.write.ArchiveSettings;
 import io.jangada.core.config.Timing;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -64,6 +65,13 @@ public record ServerConfig(
     /** Returns whether the URLs in {@code members} replace those in the membership. */
     public boolean membersMoved() {
         return mode.membersMoved();
+    }
+
+    /** Returns the given settings without a needless {@code insecure}, which would hide a mistake in a copy. */
+    public Map<Setting, Settings.Given> worthCopying() {
+        Map<Setting, Settings.Given> copy = new HashMap<>(given);
+        copy.keySet().removeIf(setting -> setting == Setting.INSECURE && !OpenPorts.existIn(this));
+        return copy;
     }
 
     /** Returns the settings of continuous backups; null if they are off. */
