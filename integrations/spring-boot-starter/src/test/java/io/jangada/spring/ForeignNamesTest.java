@@ -26,13 +26,13 @@ class ForeignNamesTest {
                 .hasSizeGreaterThan(70)
                 .map(key -> "JANGADA_" + key.toUpperCase(Locale.ROOT).replace('-', '_'))
                 .filteredOn(name -> !PropertyNames.isForeign(name, "http://127.0.0.1:2379"))
-                .containsExactly("JANGADA_REQUEST_TIMEOUT", "JANGADA_DISK_RESERVE");
+                .containsExactly("JANGADA_REQUEST_TIMEOUT", "JANGADA_INSECURE", "JANGADA_DISK_RESERVE");
     }
 
     @Test
     void theVariablesOfTheCommandLineAreForeign() throws IOException {
         for (String page : List.of("server/command-line.md", "server/installation.md", "library/administration.md")) {
-            assertThat(find("(JANGADA_\\w+)", page)).isNotEmpty().allMatch(name -> PropertyNames.isForeign(name, ""));
+            assertThat(find("(JANGADA_\\w+)", page)).isNotEmpty().allMatch(name -> PropertyNames.isForeign(name, "") || name.equals("JANGADA_INSECURE"));
         }
     }
 

@@ -24,7 +24,7 @@ class NewMemberTest {
     @Test
     void theClientPortIsNotThatOfAnotherProgramOrMember(@TempDir Path folder) throws Exception {
         int base = FreePorts.takeRange(8);
-        String option = "--listen-client-urls http://127.0.0.1:";
+        String option = "listen-client-urls: http://127.0.0.1:";
         try (TestCluster cluster = new TestCluster(folder, 1);
                 ServerSocket program = new ServerSocket(base, 1, InetAddress.getLoopbackAddress())) {
             assertThat(member(cluster, "add n2 --learner", program.getLocalPort() + 1))

@@ -142,7 +142,7 @@ public final class ApiServices implements GrpcServices.Source {
             case LockGrpc.SERVICE_NAME ->
                 new LockService(backend.store(), headers, commands, waiting()).definition(backend);
             case ElectionGrpc.SERVICE_NAME ->
-                new ElectionService(backend, headers, commands, waiting(), streams).definition(backend);
+                new ElectionService(backend, headers, waiting(), streams).definition(backend);
             case AuthGrpc.SERVICE_NAME -> new AuthService(backend, headers, commands).definition(backend);
             case HealthGrpc.SERVICE_NAME -> new HealthService(backend, streams).bindService();
             case ReflectionService.NAME, ReflectionService.FORMER_NAME ->

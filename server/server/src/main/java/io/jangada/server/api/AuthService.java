@@ -57,7 +57,6 @@ import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
 import io.jangada.server.auth.Passwords;
 import io.jangada.server.cluster.LeaderWatch;
-import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +74,6 @@ final class AuthService {
     private final LeaderWatch watch;
     private final EtcdHeaders headers;
     private final Commands commands;
-    private final ServerLimits limits;
     private final StoreReads reads;
 
     AuthService(Backend backend, EtcdHeaders headers, Commands commands) {
@@ -88,7 +86,6 @@ final class AuthService {
         this.watch = backend.watch();
         this.headers = headers;
         this.commands = commands;
-        this.limits = backend.limits();
         this.reads = new StoreReads(backend.readPool());
     }
 

@@ -59,19 +59,17 @@ final class ElectionService {
     private final AccessControl access;
     private final Rebuild rebuild;
     private final EtcdHeaders headers;
-    private final Commands commands;
     private final WaitingLine line;
     private final WaitingClients waiting;
     private final StoreReads responses;
     private final OpenStreams streams;
 
     ElectionService(
-            Backend backend, EtcdHeaders headers, Commands commands, WaitingClients waiting, OpenStreams streams) {
+            Backend backend, EtcdHeaders headers, WaitingClients waiting, OpenStreams streams) {
         this.store = backend.store();
         this.access = backend.access();
         this.rebuild = backend.rebuild();
         this.headers = headers;
-        this.commands = commands;
         this.line = waiting.line();
         this.waiting = waiting;
         this.responses = new StoreReads(backend.readPool());

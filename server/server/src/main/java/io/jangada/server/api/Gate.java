@@ -51,7 +51,7 @@ final class Gate {
     private final ActiveAlarms alarms;
     private final boolean needsUsers;
 
-    /** Whether a check applies to the start of a stream of requests, or to each of them. Other calls pass both. */
+    /** The part of a stream of requests to which a check applies: its start, or each request. Other calls pass both. */
     private enum Scope {
         CALL,
         REQUEST

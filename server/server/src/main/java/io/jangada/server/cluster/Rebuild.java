@@ -129,7 +129,7 @@ public final class Rebuild {
         return hasData && isolated ? State.ISOLATED : State.REBUILDING;
     }
 
-    /** Tests whether a full disk keeps this member behind, and returns the state. Call this regularly on the timer. */
+    /** Tests whether this member lags because of a full disk, and returns the state. Call this regularly on the timer. */
     public State check(ScheduledExecutorService timer) {
         lag.check(timer);
         return state();

@@ -39,7 +39,7 @@ public final class OpenPorts {
             return;
         }
         boolean peers = isOpenToPeers(config);
-        List<Setting> open = openToClients(config);
+        List<Setting> open = openToClients(config, true);
         if (peers || !open.isEmpty()) {
             throw reader.invalid(
                     open.isEmpty() ? Setting.LISTEN_PEER_URLS : open.get(0),
@@ -48,9 +48,10 @@ public final class OpenPorts {
         }
     }
 
-    /** Returns whether a configuration needs {@code insecure}. */
+    /** Returns whether {@code insecure} has an effect in a configuration. */
     static boolean existIn(ServerConfig config) {
-        return isOpenToPeers(config) || !openToClients(config).isEmpty();
+        boolean checksClients = config.security().clients().authorities() != null;
+        return isOpenToPeers(config) || !openToClients(config, checksClients).isEmpty();
     }
 
     private static boolean isOpenToPeers(ServerConfig config) {
@@ -60,12 +61,11 @@ public final class OpenPorts {
         return !checksPeers && config.listenPeerUrls().stream().anyMatch(OpenPorts::isExposed);
     }
 
-    private static List<Setting> openToClients(ServerConfig config) {
-        boolean checksClients = config.security().clients().authorities() != null;
+    private static List<Setting> openToClients(ServerConfig config, boolean tlsSuffices) {
         List<Setting> open = new ArrayList<>();
         config.listeners().bySetting().forEach((setting, urls) -> {
             if (setting != Setting.LISTEN_METRICS_URLS
-                    && urls.stream().anyMatch(url -> !url.secure() && isExposed(url))) {
+                    && urls.stream().anyMatch(url -> !(url.secure() && tlsSuffices) && isExposed(url))) {
                 open.add(setting);
             }
         });

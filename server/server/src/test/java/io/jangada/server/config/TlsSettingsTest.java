@@ -83,6 +83,13 @@ class TlsSettingsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"auto-tls=true, true", "auto-tls=true insecure=true, false", CLIENT_FILES + ", false"})
+    void tlsNeedsUsersWithoutClientCertificatesAndWithoutTheWaiver(String flags, boolean needsUsers) {
+        ServerConfig config = read("listen-client-urls=https://192.0.2.1:1 " + flags);
+        assertThat(OpenPorts.needUsers(config.worthCopying())).isEqualTo(needsUsers);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             listen-peer-urls=https://a:1                       | https:// needs --peer-cert-file
             listen-peer-urls=https://a:1 peer-cert-file=a      | https:// needs --peer-key-file
