@@ -12,6 +12,7 @@ import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.LeaseRenewRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RecoveryRequest;
+import io.jangada.kv.model.TxnRequest;
 import io.jangada.kv.watch.Watch;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -63,6 +64,20 @@ class EpochTest {
         // A long lease that was never renewed causes no wait.
         assertThat(apply(new LeaseGrantRequest(8, 10))).isInstanceOf(KvResponse.LeaseGrant.class);
         assertThat(apply(put(8))).isInstanceOf(KvResponse.Put.class);
+    }
+
+    @Test
+    void aClientCannotTakeALockByFindingTheKeyOfItsEarlierLease() {
+        apply(new LeaseGrantRequest(7, 60));
+        apply(put(7));
+        // The mutex of etcd's Go client puts its key only if that is absent, and otherwise uses the existing one.
+        TxnRequest lock = new TxnRequest(List.of(), List.of(), List.of(put(7)));
+        assertThat(apply(lock)).isInstanceOf(KvResponse.Txn.class);
+        startEpoch(START);
+
+        assertThat(apply(lock)).isEqualTo(new KvResponse.Refused(START, KvError.LEASE_NOT_FOUND));
+        // As in etcd, an unknown lease matters only in the branch that runs.
+        assertThat(apply(new TxnRequest(List.of(), List.of(), List.of(put(8))))).isInstanceOf(KvResponse.Txn.class);
     }
 
     @Test

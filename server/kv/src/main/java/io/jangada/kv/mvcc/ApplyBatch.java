@@ -190,6 +190,9 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     private KvResponse transact(TxnRequest request) {
+        // A lock puts its key in one branch, and otherwise uses the existing key, which a lost write can have deleted.
+        boolean usesEarlierLease = restore.epochIndex() > 0 && request.hasOperation(this::namesEarlierLease);
+        KvException.throwIf(usesEarlierLease ? KvError.LEASE_NOT_FOUND : null);
         Transaction transaction = Transaction.choose(draft, request, unused -> {});
         KvException.throwIf(transaction.check(draft, meta, id -> liveLease(id) != null));
         Runnable revert = request.hasOperation(Transaction::needsExistingKey) ? draft.savepoint() : () -> {};
@@ -234,6 +237,13 @@ public final class ApplyBatch implements AutoCloseable {
     private @Nullable Lease liveLease(Long id) {
         Lease lease = lease(id);
         return lease != null && lease.renewedAt() > restore.epochIndex() ? lease : null;
+    }
+
+    private boolean namesEarlierLease(KvRequest step) {
+        return step instanceof PutRequest put
+                && put.lease() != 0
+                && lease(put.lease()) != null
+                && liveLease(put.lease()) == null;
     }
 
     private RestoreState restoreAfter(RecoveryRequest request, long index) {
