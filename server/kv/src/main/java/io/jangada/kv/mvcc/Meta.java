@@ -43,7 +43,7 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
     public static final int FORMAT_WITH_USERS = 4;
 
     /** The format version of the stream since the first record of release 0.8.0. This code reads no newer one. */
-    static final int FORMAT_OF_0_8 = 5;
+    public static final int FORMAT_OF_0_8 = 5;
     /** Stores with the formats 1 to 4 add these bits to the version if they have a partial batch or periods. */
     private static final int FLAGS = 0x300;
 

@@ -43,7 +43,7 @@ public final class RecordKeys {
     static final byte[] TOKEN_KEY = {0x46};
     static final byte TOKEN = 0x47;
     static final byte ENDED_TOKEN = 0x48;
-    static final byte RESTORE = 0x49;
+    public static final byte RESTORE = 0x49;
     private static final byte ROW = 0x50;
     private static final byte VALUE = 0x51;
     private static final int POSITION_BYTES = 12;

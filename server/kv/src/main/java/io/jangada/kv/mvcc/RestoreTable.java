@@ -18,7 +18,7 @@ public final class RestoreTable {
     }
 
     /** Throws an {@link IllegalArgumentException} if the record is invalid. */
-    static RestoreState decode(byte[] record) {
+    public static RestoreState decode(byte[] record) {
         CommandReader in = new CommandReader(record);
         RestoreState state =
                 new RestoreState(in.number(), in.bytes().toString(), in.number(), in.number(), in.number());
@@ -29,12 +29,16 @@ public final class RestoreTable {
     /** Writes the record. From then on, release 0.7.0 cannot read the store. */
     static void write(Overlay overlay, RestoreState state) {
         Meta.requireFormat(overlay, Meta.FORMAT_OF_0_8);
-        overlay.put(KEY, CommandWriter.encode(out -> {
+        overlay.put(KEY, encode(state));
+    }
+
+    public static byte[] encode(RestoreState state) {
+        return CommandWriter.encode(out -> {
             out.number(state.leaseSeconds());
             out.bytes(Bytes.of(state.members()));
             out.number(state.epochIndex());
             out.number(state.epochRevision());
             out.number(state.waitSeconds());
-        }));
+        });
     }
 }

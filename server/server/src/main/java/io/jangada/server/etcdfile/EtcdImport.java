@@ -42,7 +42,8 @@ public final class EtcdImport implements Closeable {
             EtcdSchema.ALARMS,
             EtcdSchema.AUTH,
             EtcdSchema.USERS,
-            EtcdSchema.ROLES);
+            EtcdSchema.ROLES,
+            EtcdSchema.JANGADA);
 
     private final BoltReader file;
     private final String name;

@@ -16,6 +16,11 @@ final class EtcdSchema {
     static final String USERS = "authUsers";
     static final String ROLES = "authRoles";
 
+    /** A bucket that only Jangada writes. etcd and its tools keep it, and do not read it. */
+    static final String JANGADA = "jangada";
+
+    static final String LONGEST_LEASE = "longestLease";
+
     static final String APPLIED_INDEX = "consistent_index";
     static final String APPLIED_TERM = "term";
     static final String FINISHED_COMPACTION = "finishedCompactRev";

@@ -9,6 +9,7 @@ import io.jangada.kv.auth.User;
 import io.jangada.kv.encoding.AuthRecords;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.mvcc.RecordKeys;
+import io.jangada.kv.mvcc.RestoreTable;
 import io.jangada.server.auth.PasswordHash;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -34,6 +35,7 @@ final class TableExport implements Closeable {
     private boolean hasRootLogin;
     private boolean hasAlarms;
     private long keptBytes;
+    private long longestLeaseSeconds;
 
     /** @param passwords the new passwords of some users, by their names */
     TableExport(Scratch.Place scratch, Map<String, String> passwords) {
@@ -49,6 +51,8 @@ final class TableExport implements Closeable {
             case RecordKeys.SETTINGS -> settings = AuthRecords.settings(value, Bytes.EMPTY);
             case RecordKeys.USER -> addUser(nameOf(key), value);
             case RecordKeys.ROLE -> addRole(nameOf(key), value);
+            case RecordKeys.RESTORE ->
+                longestLeaseSeconds = RestoreTable.decode(value).leaseSeconds();
             default -> {} // etcd finds the keys of a lease in their versions, and stores no tokens
         }
     }
@@ -123,6 +127,10 @@ final class TableExport implements Closeable {
             tree.add(Bytes.of(EtcdSchema.AUTH_ENABLED).array(), new byte[] {(byte) (settings.enabled() ? 1 : 0)});
             tree.add(Bytes.of(EtcdSchema.AUTH_REVISION).array(), EtcdSchema.number(settings.revision()));
         });
+        if (longestLeaseSeconds > 0) {
+            byte[] key = Bytes.of(EtcdSchema.LONGEST_LEASE).array();
+            buckets.put(EtcdSchema.JANGADA, tree -> tree.add(key, EtcdSchema.number(longestLeaseSeconds)));
+        }
     }
 
     private static BoltWriter.Content contentOf(SortedMap<Bytes, byte[]> table) {

@@ -11,8 +11,10 @@ import io.jangada.kv.encoding.AuthRecords;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.Permission;
+import io.jangada.kv.model.RestoreState;
 import io.jangada.kv.mvcc.Meta;
 import io.jangada.kv.mvcc.RecordKeys;
+import io.jangada.kv.mvcc.RestoreTable;
 import io.jangada.server.auth.PasswordHash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +49,16 @@ final class TableImport {
                     new byte[0],
                     AuthRecords.encode(new AuthState.Settings(authEnabled, authRevision, Bytes.EMPTY)));
         }
+        file.forEach(EtcdSchema.JANGADA, this::addLongestLease);
         return streamVersion;
+    }
+
+    private void addLongestLease(BoltReader.Element element) throws IOException {
+        if (element.name().equals(EtcdSchema.LONGEST_LEASE)) {
+            long seconds = Math.min(EtcdSchema.numberIn(element, Long.BYTES), LeaseGrantRequest.MAX_TTL_SECONDS);
+            records.add(new byte[] {RecordKeys.RESTORE}, RestoreTable.encode(new RestoreState(seconds, "", 0, 0, 0)));
+            streamVersion = Meta.FORMAT_OF_0_8;
+        }
     }
 
     private void addLease(BoltReader.Element element) throws IOException {

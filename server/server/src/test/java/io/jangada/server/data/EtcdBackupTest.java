@@ -15,6 +15,7 @@ import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.Permission;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
+import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.TxnRequest;
 import io.jangada.server.auth.PasswordHash;
 import io.jangada.server.config.ConfigReader;
@@ -97,6 +98,18 @@ class EtcdBackupTest {
             assertThat(users.get(2).passwordHash()).matches(PasswordHash::isBcrypt);
         }
         assertThatThrownBy(() -> convert(Map.of("rot", "new"))).hasMessageContaining("has no user 'rot'");
+    }
+
+    @Test
+    void aRestoreWaitsForTheLeasesThatHaveEndedBeforeTheBackup() throws IOException {
+        apply(new RecoveryRequest.Prepare(900, ""));
+        convert(Map.of());
+        try (KeyValueStore back = restored(etcd)) {
+            long next = back.lastApplied() + 1;
+            back.epochStarted(next, 1, 1_800_000_000_000_000L);
+            back.batchApplied(next, 1);
+            assertThat(back.restoreState().waitSeconds()).isEqualTo(900);
+        }
     }
 
     @Test
