@@ -96,6 +96,14 @@ class EpochTest {
     }
 
     @Test
+    void aLongLeaseCausesAWaitIfItHoldsALock() {
+        apply(new LeaseGrantRequest(0x7a, 900));
+        apply(new PutRequest(Bytes.of("job/7a"), Bytes.EMPTY, 0x7a, false, false, false));
+        startEpoch(START);
+        assertThat(store.leases().remainingWaitSeconds()).isEqualTo(900);
+    }
+
+    @Test
     void aBackupHasTheMembersAndTheLongestRenewedLease() throws IOException {
         apply(new LeaseGrantRequest(7, 900));
         assertThat(store.leases().longestHeldSeconds()).isZero();

@@ -250,7 +250,7 @@ public final class ApplyBatch implements AutoCloseable {
         if (request instanceof RecoveryRequest.StartEpoch epoch) {
             long revision = epoch.start() >= meta.revision() ? epoch.start() : meta.revision() + BLIND_STEP;
             meta = meta.revised(revision, revision);
-            long seconds = Math.max(restore.leaseSeconds(), longestShortLease());
+            long seconds = Math.max(restore.leaseSeconds(), longestLeaseOfLocks());
             return new RestoreState(seconds, restore.members(), index, revision, seconds);
         }
         return request instanceof RecoveryRequest.Prepare facts
@@ -259,10 +259,10 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     /** A file of etcd or of release 0.7.0 has no {@link RestoreState}, so only its leases show how long locks last. */
-    private long longestShortLease() {
+    private long longestLeaseOfLocks() {
         return Stream.concat(LeaseTable.all(state.records()).stream(), leases.values().stream())
                 .map(stored -> leases.getOrDefault(stored.id(), stored))
-                .filter(Lease::isShort)
+                .filter(lease -> lease.isShort() || LeaseTable.hasLock(draft.index(), lease))
                 .mapToLong(Lease::ttlSeconds)
                 .max()
                 .orElse(0);

@@ -83,6 +83,18 @@ public final class LeaseTable {
         return !isHidden(index, lease, user);
     }
 
+    /** Returns whether a lease has the key of a lock or an election, which ends with its ID in all of etcd's clients. */
+    static boolean hasLock(Index index, Lease lease) {
+        String end = "/" + Long.toHexString(lease.id());
+        RowCursor keys = index.ofLease(lease.id());
+        for (Row row = keys.next(); row != null; row = keys.next()) {
+            if (row.key().toString().endsWith(end)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean isHidden(Index index, Lease lease, Access user) {
         return !user.owns(lease) && index.ofLease(lease.id()).next() == null;
     }
