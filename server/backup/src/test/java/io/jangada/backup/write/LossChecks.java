@@ -59,14 +59,27 @@ final class LossChecks {
                 if (!reports(newLeader())) {
                     throw new AssertionError("no member reports the loss of the timeline " + link.parent());
                 }
+                requireListedAsMissing(link.parent(), true);
                 objects.putAll(all);
                 archive.named(link.parent()).delete(world.bucket.forOperator(), world.checks);
                 if (reports(newLeader())) {
                     throw new AssertionError("a member reports the pruned timeline " + link.parent());
                 }
+                requireListedAsMissing(link.parent(), false);
                 objects.keySet().retainAll(all.keySet());
                 objects.putAll(all);
                 world.checks.lostTimelines++;
+            }
+        }
+    }
+
+    /** Checks the report of {@code jangada backup list}, also before a leader has recorded the ends of chains. */
+    private void requireListedAsMissing(String timeline, boolean expected) throws IOException {
+        objects.keySet().removeIf(name -> name.startsWith(ParentLink.endsFolder(name.split("/")[0])));
+        try (BackupArchive archive = world.checks.open(ArchiveKeys.NONE)) {
+            if (archive.missingTimelines().contains(timeline) != expected) {
+                throw new AssertionError(
+                        "the list " + (expected ? "omits the lost" : "reports the pruned") + " timeline " + timeline);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.jangada.backup.write;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.backup.format.ArchiveKeys;
+import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.read.ArchiveReplay;
 import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
@@ -96,6 +97,11 @@ final class RestoreChecks implements ReplayReport {
     void restoresAreExact(int times) throws IOException {
         try (BackupArchive archive = open(world.fixture.allSecretKeys())) {
             attempt(archive, RestoreGoal.LATEST, this::requireLatest);
+            if (world.has(Trouble.OLD_IMAGE)) {
+                for (ArchiveTimeline timeline : archive.timelines()) {
+                    attemptByName(archive, timeline);
+                }
+            }
             long revision = world.chance.pick(List.copyOf(world.history.steps.values())).revision;
             attempt(
                     archive,
@@ -121,6 +127,18 @@ final class RestoreChecks implements ReplayReport {
         } catch (ArchiveException e) {
             isFork(e);
             refused++;
+        }
+    }
+
+    /** The name of a timeline chooses no branch, so the restore must have all changes of that timeline or fail. */
+    private void attemptByName(BackupArchive archive, ArchiveTimeline timeline) throws IOException {
+        try {
+            Step got = restore(archive, timeline, RestoreGoal.LATEST);
+            String folder = ArchiveObject.Kind.CHANGES.folder(timeline.name().toString());
+            world.bucket.objects.forEach((name, stored) -> require(
+                    !name.startsWith(folder) || got.includes(stored.step()), "a named timeline lacks changes", name));
+        } catch (ArchiveException e) {
+            isFork(e);
         }
     }
 
