@@ -1,7 +1,11 @@
 package io.jangada.testkit.sim;
 
 import static io.jangada.testkit.sim.CalmGroup.NODES;
+import static java.util.Objects.requireNonNull;
 
+import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.model.SpaceLevel;
+import io.jangada.storage.LogOptions;
 import io.jangada.testkit.sim.node.SimNode;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +25,55 @@ final class BasicFailures {
         victim().crash(true);
         long later = chance.chance(0.5) ? 0 : chance.between(0, group.nanos(3));
         group.afterNanos(later, () -> victim().crash(true));
+    }
+
+    /** Requires that an exhausted follower stores only the commands that cannot be committed without it. */
+    void exhaustMajority() {
+        List<SimNode> followers = group.othersThan(group.leader());
+        exhaust(followers.get(1), () -> {});
+        exhaust(followers.get(0), () -> group.after(1, () -> keepReserve(followers.get(0), followers.get(2))));
+    }
+
+    private void keepReserve(SimNode exhausted, SimNode next) {
+        long stored = lastIndexOf(exhausted);
+        group.after(3, () -> {
+            group.require(
+                    lastIndexOf(exhausted) == stored,
+                    "KeepsReserve",
+                    "node " + exhausted.id() + " stores commands that a quorum with space has committed");
+            exhaustUnnoticed(next);
+        });
+    }
+
+    /** The leader appends a command before it learns of the disk. That command must not block the deletions. */
+    private void exhaustUnnoticed(SimNode node) {
+        group.network()
+                .lose(message -> message instanceof HeartbeatResponse response
+                        && response.from().equals(node.id())
+                        && response.delayNanos() == HeartbeatResponse.NO_SPACE);
+        exhaust(node, () -> {
+            // At most one of two successive commands frees space.
+            group.clients().propose(group.processOf(group.leader()));
+            group.clients().propose(group.processOf(group.leader()));
+            group.network().lose(message -> false);
+            group.after(4, () -> {
+                node.freeSpace();
+                group.await("node " + node.id() + " has space", () -> !isExhausted(node));
+            });
+        });
+    }
+
+    private void exhaust(SimNode node, Runnable next) {
+        node.fillDisk(LogOptions.DEFAULT.reserveBytes() / 4);
+        group.await("node " + node.id() + " reports its disk", () -> isExhausted(node), next);
+    }
+
+    private static boolean isExhausted(SimNode node) {
+        return CalmGroup.reports(node, status -> status.disk().space().level() == SpaceLevel.EXHAUSTED);
+    }
+
+    private static long lastIndexOf(SimNode node) {
+        return requireNonNull(node.status()).raft().lastIndex();
     }
 
     private SimNode victim() {

@@ -84,7 +84,9 @@ enum LastingFailure {
     /** The disk of the leader damages the only copy of an uncommitted entry. */
     UNREADABLE_UNCOMMITTED_ENTRY,
     /** Another program takes the last byte on the disk of the leader, and frees the space much later. */
-    FILLED_DISK;
+    FILLED_DISK,
+    /** The disks of two followers become exhausted, and later that of a third one. Deletions must still succeed. */
+    EXHAUSTED_MAJORITY;
 
     /** Returns the limits of the group. Damage shows only in entries that have left the memory. */
     Limits limits() {
@@ -98,7 +100,7 @@ enum LastingFailure {
     /** Returns the faults that the nodes and the checkers must expect. */
     Set<Fault> faults() {
         return switch (this) {
-            case FULL_DISK, FULL_LEADER, FILLED_DISK -> Set.of(Fault.FULL_DISK);
+            case FULL_DISK, FULL_LEADER, FILLED_DISK, EXHAUSTED_MAJORITY -> Set.of(Fault.FULL_DISK);
             case SIMULTANEOUS_TIMEOUTS, ALL_LIMP -> Set.of(Fault.PAUSE);
             case LIMPING_LEADER -> Set.of(Fault.PAUSE, Fault.FULL_DISK);
             case HUNG_STATE_MACHINE, HUNG_LEADER, PAUSED_READERS -> Set.of(Fault.PAUSE_IN_TURN);
@@ -172,6 +174,7 @@ enum LastingFailure {
             case ASYMMETRIC_PARTITION -> () -> basic.cutLinks(true);
             case HUNG_DISK -> () -> group.leader().holdJournal(true);
             case FULL_DISK -> () -> group.follower().fillDisk(70L * payloadBytes());
+            case EXHAUSTED_MAJORITY -> basic::exhaustMajority;
             case FAILED_SYNC -> basic::failSync;
             case UNNOTICED_REMOVAL -> members::removeUnnoticed;
             case RETURN_TO_AN_IDLE_GROUP -> state::returnWhenIdle;
