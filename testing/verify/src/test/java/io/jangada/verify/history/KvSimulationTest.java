@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 /** Checks the services of simulated clusters. {@code -Dkv.seed=SEED} runs one seed. */
 class KvSimulationTest {
     private static final int ENOUGH_FAILURES = 5;
+    private static final List<String> RESTORE_CHECKERS =
+            List.of("NoRevisionReturns", "NoSkippedChange", "NoStaleComparison", "NoSecondHolder", "NoEarlyLease");
 
     private long writes;
     private long events;
@@ -55,8 +57,7 @@ class KvSimulationTest {
     @Test
     @Tag("slow")
     void restoresThatKeepTheRevisionBreakEachPromise() {
-        List<String> checkers = List.of("NoRevisionReturns", "NoSkippedChange", "NoStaleComparison", "NoSecondHolder");
-        Set<String> missing = new TreeSet<>(checkers);
+        Set<String> missing = new TreeSet<>(RESTORE_CHECKERS);
         for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
             for (String violation :
                     RestoreDraw.run(seed, PlantedBug.KEPT_REVISION).violations()) {
@@ -128,7 +129,7 @@ class KvSimulationTest {
         for (String checker : List.of("NoForeignLease", "OwnLease", "NoAccessAfterLogout")) {
             assertThat(checks.get(checker)).as(checker).isGreaterThan(count / 2);
         }
-        for (String checker : List.of("NoRevisionReturns", "NoSkippedChange", "NoStaleComparison", "NoSecondHolder")) {
+        for (String checker : RESTORE_CHECKERS) {
             assertThat(checks.get(checker)).as(checker).isGreaterThan(count);
         }
     }

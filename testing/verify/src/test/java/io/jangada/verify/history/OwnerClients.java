@@ -63,7 +63,8 @@ final class OwnerClients extends ServiceClient {
             KvMember member = cluster.pick();
             read(member, SimCall.ROOT, reply -> {
                 if (reply.isOk()) {
-                    grant(SimCall.ROOT, lease -> new Stranger(member, token, reply.sentNanos()).tryLease(lease));
+                    Stranger stranger = new Stranger(member, token, reply.sentNanos());
+                    grant(SimCall.ROOT, lease -> renewSometimes(lease, () -> stranger.tryLease(lease)));
                 }
             });
         }
@@ -88,6 +89,19 @@ final class OwnerClients extends ServiceClient {
                 then.accept(reply.first().getID());
             }
         });
+    }
+
+    /** A renewal replaces the record of the lease, and must keep its owner. */
+    private void renewSometimes(long lease, Runnable then) {
+        if (chance.chance(0.5)) {
+            then.run();
+        } else {
+            call(LeaseGrpc.getLeaseKeepAliveMethod(), renewal(lease), reply -> then.run());
+        }
+    }
+
+    private static LeaseKeepAliveRequest renewal(long lease) {
+        return LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     }
 
     private void useOwn(String token, long lease) {
@@ -133,11 +147,7 @@ final class OwnerClients extends ServiceClient {
                             LeaseGrpc.getLeaseRevokeMethod(),
                             LeaseRevokeRequest.newBuilder().setID(lease).build(),
                             revoked -> true);
-                case 1 ->
-                    send(
-                            LeaseGrpc.getLeaseKeepAliveMethod(),
-                            LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
-                            renewed -> renewed.getTTL() > 0);
+                case 1 -> send(LeaseGrpc.getLeaseKeepAliveMethod(), renewal(lease), renewed -> renewed.getTTL() > 0);
                 case 2 ->
                     send(
                             KVGrpc.getPutMethod(),

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Clients that keep their revisions, caches and locks while the cluster goes back. They do not know when that happens,
- * and judge only the responses.
+ * Clients that keep their revisions, caches and locks while the cluster goes back. Their calls do not depend on when
+ * that happens, and they judge only the responses.
  */
 final class RestoreClients extends ServiceClient {
     private static final ByteString KEY = bytes("key");
@@ -44,6 +44,10 @@ final class RestoreClients extends ServiceClient {
     private long nextLease = 1;
     private long writtenNanos = -1;
     private long lockedNanos = -1;
+    private long wentBackNanos;
+
+    /** The time until which a holder can rely on a lease from before {@link #wentBackNanos}. */
+    private long earlierLeasesEndNanos;
 
     RestoreClients(KvCluster cluster, Supplier<KvMember> members) {
         super(cluster);
@@ -64,6 +68,20 @@ final class RestoreClients extends ServiceClient {
     /** Returns whether a write and a call for the lock that were sent after this time have succeeded. */
     boolean haveProgressSince(long nanos) {
         return Math.min(writtenNanos, lockedNanos) > nanos;
+    }
+
+    /** Records that all members have stopped, and that they start a new epoch. */
+    void clusterWentBack() {
+        wentBackNanos = cluster.now();
+        holders.forEach(holder -> earlierLeasesEndNanos = Math.max(earlierLeasesEndNanos, holder.validUntilNanos));
+    }
+
+    /** Judges a successful grant or renewal. A second holder is rare, because restored keys block the lock too. */
+    private void requireEarlierLeasesEnded(Reply<?> reply) {
+        cluster.require(
+                reply.sentNanos() <= wentBackNanos || cluster.now() >= earlierLeasesEndNanos,
+                "NoEarlyLease",
+                () -> reply + ", although an earlier lease lasts until " + earlierLeasesEndNanos / 1_000_000 + " ms");
     }
 
     private <Q, A> void send(MethodDescriptor<Q, A> method, Q request, Consumer<Reply<A>> then) {
@@ -199,7 +217,7 @@ final class RestoreClients extends ServiceClient {
                     .setTTL(TTL_SECONDS)
                     .build();
             send(LeaseGrpc.getLeaseGrantMethod(), request, reply -> {
-                validUntilNanos = reply.isOk() ? reply.sentNanos() + TTL_NANOS : 0;
+                confirm(reply, reply.isOk());
                 step();
             });
         }
@@ -209,11 +227,18 @@ final class RestoreClients extends ServiceClient {
                     LeaseKeepAliveRequest.newBuilder().setID(lease).build();
             send(LeaseGrpc.getLeaseKeepAliveMethod(), request, reply -> {
                 if (!reply.messages().isEmpty()) {
-                    validUntilNanos = reply.first().getTTL() > 0 ? reply.sentNanos() + TTL_NANOS : 0;
+                    confirm(reply, reply.first().getTTL() > 0);
                     requireSoleHolder();
                 }
                 step();
             });
+        }
+
+        private void confirm(Reply<?> reply, boolean valid) {
+            validUntilNanos = valid ? reply.sentNanos() + TTL_NANOS : 0;
+            if (valid) {
+                requireEarlierLeasesEnded(reply);
+            }
         }
 
         private void lock() {

@@ -130,6 +130,8 @@ final class RestoreDraw {
         RestoreClients clients = new RestoreClients(cluster, () -> requireNonNull(chance.pick(addressed).member));
         clients.start();
         awaitProgress(clients);
+        // A backup from before the first lease cannot show how long leases last.
+        boolean backupsKnowLeases = clients.haveProgressSince(0);
         for (int round = 0; round < 3; round++) {
             network.startFaults();
             saveBackup();
@@ -138,6 +140,9 @@ final class RestoreDraw {
             } else {
                 network.runFor(chance.between(SECOND / 10, SECOND));
                 restore(chance.pick(backups));
+            }
+            if (backupsKnowLeases) {
+                clients.clusterWentBack();
             }
             cluster.neededIndexes().clear();
             network.runFor(chance.between(1, SECOND / 5));
