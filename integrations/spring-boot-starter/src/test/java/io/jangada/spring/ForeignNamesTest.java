@@ -32,7 +32,9 @@ class ForeignNamesTest {
     @Test
     void theVariablesOfTheCommandLineAreForeign() throws IOException {
         for (String page : List.of("server/command-line.md", "server/installation.md", "library/administration.md")) {
-            assertThat(find("(JANGADA_\\w+)", page)).isNotEmpty().allMatch(name -> PropertyNames.isForeign(name, "") || name.equals("JANGADA_INSECURE"));
+            assertThat(find("(JANGADA_\\w+)", page))
+                    .isNotEmpty()
+                    .allMatch(name -> PropertyNames.isForeign(name, "") || name.equals("JANGADA_INSECURE"));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.jangada.cli;
 
-import io.jangada.cli.client.ErrorAdvice;
 import io.jangada.cli.client.AdminClient;
 import io.jangada.cli.client.ClusterReports;
+import io.jangada.cli.client.ErrorAdvice;
 import io.jangada.cli.output.JsonOutput;
 import io.jangada.cli.output.StatusTable;
 import io.jangada.etcd.admin.MemberReport;
@@ -69,7 +69,11 @@ final class StatusCommand extends ClientCommand {
         } else {
             printTables(rows, differences);
         }
-        problems.values().stream().map(ErrorAdvice::of).distinct().flatMap(String::lines).forEach(err()::println);
+        problems.values().stream()
+                .map(ErrorAdvice::of)
+                .distinct()
+                .flatMap(String::lines)
+                .forEach(err()::println);
         boolean healthy = reports.named().problems().isEmpty()
                 && reports.silent().stream().noneMatch(StatusCommand::votes)
                 && (ignoreSettings || differences.isEmpty())

@@ -56,10 +56,12 @@ class UserOptionTest {
             }
             assertThat(client.keepAlive(lease, ttl).getTTL()).isPositive();
 
-            assertThat(server.admin().logout(LogoutRequest.getDefaultInstance())).isNotNull();
+            assertThat(server.admin().logout(LogoutRequest.getDefaultInstance()))
+                    .isNotNull();
             assertThat(client.keepAlive(lease, ttl).getTTL()).isPositive();
 
-            assertThat(server.admin().logout(LogoutRequest.getDefaultInstance())).isNotNull();
+            assertThat(server.admin().logout(LogoutRequest.getDefaultInstance()))
+                    .isNotNull();
             WatchCreateRequest watch = WatchCreateRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("a"))
                     .setStartRevision(1)

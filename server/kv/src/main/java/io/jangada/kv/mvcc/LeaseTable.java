@@ -83,7 +83,9 @@ public final class LeaseTable {
         return !isHidden(index, lease, user);
     }
 
-    /** Returns whether a lease has the key of a lock or an election, which ends with its ID in all of etcd's clients. */
+    /**
+     * Returns whether a lease has the key of a lock or an election, which ends with its ID in all of etcd's clients.
+     */
     static boolean hasLock(Index index, Lease lease) {
         String end = "/" + Long.toHexString(lease.id());
         RowCursor keys = index.ofLease(lease.id());

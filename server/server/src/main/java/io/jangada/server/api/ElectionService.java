@@ -64,8 +64,7 @@ final class ElectionService {
     private final StoreReads responses;
     private final OpenStreams streams;
 
-    ElectionService(
-            Backend backend, EtcdHeaders headers, WaitingClients waiting, OpenStreams streams) {
+    ElectionService(Backend backend, EtcdHeaders headers, WaitingClients waiting, OpenStreams streams) {
         this.store = backend.store();
         this.access = backend.access();
         this.rebuild = backend.rebuild();

@@ -1,8 +1,5 @@
 package io.jangada.server.api;
 
-import io.jangada.server.config.OpenPorts;
-import java.net.InetSocketAddress;
-import io.netty.channel.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.etcd.admin.StateRequest;
@@ -18,9 +15,12 @@ import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.auth.CallAccess;
 import io.jangada.server.cluster.ActiveAlarms;
+import io.jangada.server.config.OpenPorts;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.rpc.IncomingCall;
+import io.netty.channel.Channel;
 import io.netty.util.AsciiString;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;

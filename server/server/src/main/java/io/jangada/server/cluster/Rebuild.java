@@ -129,7 +129,9 @@ public final class Rebuild {
         return hasData && isolated ? State.ISOLATED : State.REBUILDING;
     }
 
-    /** Tests whether this member lags because of a full disk, and returns the state. Call this regularly on the timer. */
+    /**
+     * Tests whether this member lags because of a full disk, and returns the state. Call this regularly on the timer.
+     */
     public State check(ScheduledExecutorService timer) {
         lag.check(timer);
         return state();

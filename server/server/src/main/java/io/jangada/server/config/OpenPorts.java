@@ -1,10 +1,10 @@
 package io.jangada.server.config;
 
-import java.util.Map;
 import io.jangada.transport.tls.Port;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 

@@ -11,6 +11,7 @@ import io.jangada.verify.process.ServerNode;
 import io.jangada.verify.process.TreeRemoval;
 import io.jangada.verify.process.Waiting;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,10 +55,9 @@ final class ErasedMemberTest {
             assertThat(commands).hasSize(1);
             TreeRemoval.remove(cluster.dataOf(2));
             String printed = operator.run(commands.get(0).split(" ", -1));
-            List<String> flags =
-                    new ArrayList<>(List.of(printed.replaceAll("(?s).*jangada server (.*?)\\s+Add --data-dir.*", "$1")
-                            .split("[\\s\\\\]+", -1)));
-            flags.add("--data-dir=" + cluster.dataOf(2));
+            Path config = Files.writeString(
+                    folder.resolve("new.yaml"), printed.replaceAll("(?s).*on its machine:(.*)Check the paths.*", "$1"));
+            List<String> flags = List.of("--config=" + config, "--data-dir=" + cluster.dataOf(2));
             try (ChildProcess server = ChildProcess.start(
                     ServerCommand.server(List.of(), flags), folder, Map.of(), folder.resolve("new.log"))) {
                 Waiting.until(

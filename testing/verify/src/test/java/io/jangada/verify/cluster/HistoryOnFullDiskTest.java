@@ -27,7 +27,8 @@ final class HistoryOnFullDiskTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void noPutFails(@TempDir Path folder) {
         try (Mount disk = Mount.small(folder.resolve("n1"), DISK_MEGABYTES);
-                RealCluster cluster = RealCluster.start(1, 0, disk.folder().getParent(), List.of("--request-timeout=60000"));
+                RealCluster cluster =
+                        RealCluster.start(1, 0, disk.folder().getParent(), List.of("--request-timeout=60000"));
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
             byte[] value = new byte[1 << 20];
             new Random(1).nextBytes(value);
