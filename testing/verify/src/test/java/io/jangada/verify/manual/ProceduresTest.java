@@ -318,16 +318,15 @@ final class ProceduresTest {
         }
     }
 
-    /** Runs the start command that a change has printed, and waits for this number of members, all voters. */
+    /** Starts the configuration that a change has printed, and waits for this number of members, all voters. */
     private void join(int machine, String output, int voters) throws IOException {
-        String printed = ManualSection.joinLines(output)
-                .lines()
-                .filter(line -> line.contains("jangada server"))
-                .findFirst()
-                .orElseThrow();
-        // The other commands expect the usual port for clients, which differs from the printed one on one machine.
-        String command = printed.replaceAll("(--listen-client-urls https://)\\S+", "$110.0.0." + machine + ":2379");
-        machines.run(machine, command + " --data-dir /var/lib/jangada");
+        // The other commands expect the usual port and folder, which differ from the printed ones on one machine.
+        machines.configure(
+                machine,
+                output.replaceAll("(?s).*on its machine:(.*)Check the paths.*", "$1")
+                        .replaceAll("(listen-client-urls: https://)\\S+", "$110.0.0." + machine + ":2379")
+                        .replaceAll("data-dir: .*", "data-dir: /var/lib/jangada"));
+        start(machine);
         machines.awaitServing();
         awaitMembers(list -> !list.contains("learner")
                 && list.lines().filter(line -> line.contains("https://")).count() == voters);
