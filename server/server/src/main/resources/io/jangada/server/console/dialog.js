@@ -1,7 +1,6 @@
 // Dialogs that ask for a confirmation, and the notice of the result.
+import {logIn, logOut, session} from './api.js';
 import {button, h, hint, repeat} from './dom.js';
-import {logIn, logOut} from './api.js';
-import {logIn, session} from './api.js';
 
 let noticeTimer;
 

@@ -1,8 +1,7 @@
 // Selects the view by the address, and shows the session and the problems of the whole cluster.
 import {needsLogin, session, sessionEvents} from './api.js';
 import {showCluster} from './cluster.js';
-import {askForLogin, closeDialogs} from './dialog.js';
-import {askForLogin, endSession} from './dialog.js';
+import {askForLogin, closeDialogs, endSession} from './dialog.js';
 import {button, h, update} from './dom.js';
 import {showKeys} from './keys.js';
 import {showLeases} from './leases.js';

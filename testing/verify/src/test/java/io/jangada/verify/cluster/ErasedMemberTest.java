@@ -11,7 +11,6 @@ import io.jangada.verify.process.ServerNode;
 import io.jangada.verify.process.TreeRemoval;
 import io.jangada.verify.process.Waiting;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,9 +53,7 @@ final class ErasedMemberTest {
                     .toList();
             assertThat(commands).hasSize(1);
             TreeRemoval.remove(cluster.dataOf(2));
-            String printed = operator.run(commands.get(0).split(" ", -1));
-            Path config = Files.writeString(
-                    folder.resolve("new.yaml"), printed.replaceAll("(?s).*on its machine:(.*)Check the paths.*", "$1"));
+            Path config = operator.saveNewMember(commands.get(0), folder.resolve("new.yaml"));
             List<String> flags = List.of("--config=" + config, "--data-dir=" + cluster.dataOf(2));
             try (ChildProcess server = ChildProcess.start(
                     ServerCommand.server(List.of(), flags), folder, Map.of(), folder.resolve("new.log"))) {

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -162,12 +161,11 @@ final class FinalStopTest {
         assertThat(commands).as(advice).hasSize(1);
         assertThat(advice).containsIgnoringCase("move the folder " + cluster.dataOf(2) + " away");
         Files.move(cluster.dataOf(2), folder.resolve("moved"));
-        String printed = operator.run(commands.get(0).split(" ", -1));
-        List<String> flags =
-                new ArrayList<>(List.of(printed.replaceAll("(?s).*jangada server (.*?)\\s+Add --data-dir.*", "$1")
-                        .split("[\\s\\\\]+", -1)));
-        flags.add("--data-dir=" + cluster.dataOf(2));
-        flags.set(flags.indexOf("--listen-client-urls") + 1, "http://" + third.endpoint());
+        Path config = operator.saveNewMember(commands.get(0), folder.resolve("new.yaml"));
+        List<String> flags = List.of(
+                "--config=" + config,
+                "--data-dir=" + cluster.dataOf(2),
+                "--listen-client-urls=http://" + third.endpoint());
         try (ChildProcess server = ChildProcess.start(
                 ServerCommand.server(List.of(), flags), folder, Map.of(), folder.resolve("new.log"))) {
             Waiting.until("the new member serves", LIMIT, () -> server.log().contains("ready to serve"), server::log);

@@ -14,6 +14,9 @@ import io.jangada.verify.process.MemberChannels;
 import io.jangada.verify.process.RealCluster;
 import io.jangada.verify.process.ServerNode;
 import io.jangada.verify.process.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +44,12 @@ final class Operator {
                 .as("%s: %s%n%s", String.join(" ", words), finished.output(), cluster.logs())
                 .isZero();
         return finished.output();
+    }
+
+    /** Runs a command that adds a member, and saves the configuration that it prints in this file. */
+    Path saveNewMember(String command, Path file) throws IOException {
+        String printed = run(command.split(" ", -1));
+        return Files.writeString(file, printed.replaceAll("(?s).*on its machine:(.*)Check the paths.*", "$1"));
     }
 
     ChildProcess.Finished tryTo(String... words) {
