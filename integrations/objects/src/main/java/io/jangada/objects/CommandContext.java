@@ -7,7 +7,7 @@ import java.util.Random;
 public interface CommandContext {
     /**
      * Returns the time of this command, in whole milliseconds. It is the {@linkplain io.jangada.api.RaftNode#groupTime
-     * time of the majority}. It decreases only after a restore, or in the transactional mode if most clocks are set
+     * time of the majority}. It decreases only after a restore, or if most clocks are set
      * back by over a minute.
      */
     Instant now();
@@ -29,18 +29,9 @@ public interface CommandContext {
      *
      * @param name at most 1,024 characters
      * @throws IllegalArgumentException if the command is not registered or cannot be stored
-     * @throws UnsupportedOperationException if the object is not {@linkplain Replicated#transactional transactional}
      */
-    default void schedule(String name, Instant time, Command<?, ?> command) {
-        throw new UnsupportedOperationException("Cannot schedule a command in this mode. Use Replicated.transactional");
-    }
+    void schedule(String name, Instant time, Command<?, ?> command);
 
-    /**
-     * Removes the scheduled command with this name, and returns whether it existed. It then never runs.
-     *
-     * @throws UnsupportedOperationException if the object is not {@linkplain Replicated#transactional transactional}
-     */
-    default boolean cancel(String name) {
-        throw new UnsupportedOperationException("Cannot cancel a command in this mode. Use Replicated.transactional");
-    }
+    /** Removes the scheduled command with this name, and returns whether it existed. It then never runs. */
+    boolean cancel(String name);
 }

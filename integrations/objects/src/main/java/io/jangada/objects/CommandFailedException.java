@@ -3,8 +3,8 @@ package io.jangada.objects;
 import java.util.Arrays;
 
 /**
- * Thrown if a {@link Command} or {@link Query} has thrown an exception, with the message of that exception. In the
- * transactional mode, the command has changed nothing. In the other mode, its earlier changes remain. The cause names
+ * Thrown if a {@link Command} or {@link Query} has thrown an exception, with the message of that exception. The
+ * command has changed nothing. The cause names
  * the original line.
  */
 public final class CommandFailedException extends RuntimeException {
@@ -28,12 +28,9 @@ public final class CommandFailedException extends RuntimeException {
         return exceptionClass;
     }
 
-    /**
-     * Returns whether the original exception has this class. In the transactional mode, it can also be a superclass.
-     */
+    /** Returns whether the original exception has this class or a subclass of it. */
     public boolean is(Class<? extends Throwable> type) {
-        // An exception that 0.6.0 has serialized has no parents.
         return type.getName().equals(exceptionClass)
-                || (parents != null && Arrays.asList(parents).contains(type.getName()));
+                || Arrays.asList(parents).contains(type.getName());
     }
 }

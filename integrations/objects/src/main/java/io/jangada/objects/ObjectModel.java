@@ -2,125 +2,321 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.objects.json.ChoiceShape;
-import io.jangada.objects.json.JsonIn;
-import io.jangada.objects.json.JsonOut;
-import io.jangada.objects.json.SchemaWalk;
-import io.jangada.objects.json.Shapes;
-import io.jangada.objects.json.ValueShape;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
+import io.jangada.api.error.CommandRejectedException;
+import io.jangada.objects.json.Binding;
+import io.jangada.objects.json.BindingScope;
+import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.FormatOneState;
+import io.jangada.objects.json.RequestBindings;
+import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.ChangeFeed;
+import io.jangada.objects.outcome.CommandEffect;
+import io.jangada.objects.outcome.EventPump;
+import io.jangada.objects.outcome.OutcomeMachine;
+import io.jangada.objects.outcome.RowMap;
+import io.jangada.objects.outcome.TableRows;
+import io.jangada.objects.outcome.TableSet;
+import io.jangada.objects.outcome.TimerRows;
+import io.jangada.objects.outcome.UserCall;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Random;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
-/** The classes of one release of a program. The constructor refuses those that cannot be stored. Thread-safe. */
+/**
+ * The classes of one release. It runs commands and queries on copies of the data. The
+ * constructor lists all problems of the classes. Thread-safe.
+ */
 final class ObjectModel<S> {
-    static final int MAX_STATE_BYTES = 1 << 30;
+    /** The letter of a remote query whose classes only this mode accepts. */
+    static final byte CLIENT_QUERY = 'V';
 
-    final RequestCodec commandCodec = new RequestCodec(RequestCodec.COMMAND);
-    final RequestCodec queryCodec = new RequestCodec(RequestCodec.QUERY);
-    final ChoiceShape commands;
-    final ChoiceShape queries;
-    final ChoiceShape events;
+    private static final int MAX_TIMER_NAME_CHARS = 1_024;
+    private static final Instant LATEST_TIMER = Instant.parse("9999-12-31T00:00:00Z");
+    private static final ThreadLocal<Object> RUNNING = new ThreadLocal<>();
 
-    /** The lines for all that this release can store. */
-    final Set<String> schema;
-
-    /** A positive checksum of the schema. */
-    final int version;
-
-    private final SchemaWalk classes;
-    private final ValueShape state;
-    private final byte[] initialState;
+    final RequestBindings commands;
+    private final RequestBindings queries;
+    private final Binding.OfChoice events;
+    private final Bindings.OfState state;
+    private final Supplier<? extends S> initial;
 
     ObjectModel(
             Supplier<? extends S> initial,
             Collection<Class<?>> commands,
             Collection<Class<?>> queries,
-            Collection<Class<?>> events) {
+            Collection<Class<?>> events,
+            Set<String> discarded) {
+        Bindings bindings = newBindings(Set.copyOf(discarded));
         S first = requireNonNull(initial.get(), "the initial state");
         S second = initial.get();
-        Shapes shapes = RequestCodec.newShapes();
-        this.state = shapes.ofState(initial);
-        this.commands = commandCodec.register(commands, first.getClass());
-        this.queries = queryCodec.register(queries, first.getClass());
-        this.events = shapes.choice("event", events);
-        this.classes = SchemaWalk.of(state, this.commands, this.events);
-        this.schema = classes.lines();
-        this.initialState = write(first, schema, MAX_STATE_BYTES);
-        if (first == second || !Arrays.equals(initialState, write(second, schema, MAX_STATE_BYTES))) {
-            throw new IllegalArgumentException(
-                    "Cannot replicate " + first.getClass().getName() + ": each call of its"
-                            + " supplier must return a new, equal object. Set times and random values in a command");
+        this.initial = initial;
+        this.state = bindings.ofState(initial);
+        this.commands = new RequestBindings(bindings, Command.class, commands, first.getClass());
+        this.queries = new RequestBindings(bindings, Query.class, queries, first.getClass());
+        this.events = bindings.choice("event", events);
+        if (first == second) {
+            bindings.report(first.getClass().getSimpleName() + ": its supplier repeats an object. Return a new one");
         }
-        CRC32 checksum = new CRC32();
-        checksum.update(enableCommand());
-        this.version = (int) (checksum.getValue() % Integer.MAX_VALUE) + 1;
-    }
-
-    byte[] enableCommand() {
-        return RequestCodec.ofText(RequestCodec.ENABLE, String.join("\n", schema));
-    }
-
-    S newState() {
-        return read(initialState);
-    }
-
-    byte[] write(S value, Set<String> enabled, int maxBytes) {
-        return JsonOut.write(state, value, JsonOut.Mode.STATE, filter(enabled), maxBytes);
-    }
-
-    byte[] hash(S value, Set<String> enabled) {
-        return ByteBuffer.allocate(Long.BYTES)
-                .putLong(JsonOut.hash(state, value, filter(enabled), MAX_STATE_BYTES))
-                .array();
-    }
-
-    S read(byte[] bytes) {
-        return (S) requireNonNull(JsonIn.read(state, bytes, 0, JsonOut.Mode.STATE, JsonOut.ALL));
-    }
-
-    /** Returns the state that a snapshot with these lines would restore. */
-    S restoredCopy(S value, Set<String> enabled) {
-        return (S) JsonOut.restoredCopy(state, value, filter(enabled), MAX_STATE_BYTES);
-    }
-
-    /** Returns a warning if the state, a command or an event depends on the data of the JDK. */
-    Optional<String> jdkDataWarning() {
-        return Optional.of(String.join(", ", classes.jdkDataFields()))
-                .filter(fields -> !fields.isEmpty())
-                .map(fields -> "These fields depend on the data of the JDK: " + fields + ". A member with another JDK,"
-                        + " even another update, can stop or diverge. Use Replicated.transactional, whose members can"
-                        + " have different JDKs, or store an Instant, an OffsetDateTime or the id as a String");
-    }
-
-    /** Returns a test for the enabled lines, which are a part of this schema. */
-    Predicate<String> filter(Set<String> enabled) {
-        return enabled.size() == schema.size() ? JsonOut.ALL : enabled::contains;
-    }
-
-    /** Returns the lines of this release that the group has not enabled. */
-    List<String> additionsTo(Set<String> enabled) {
-        return schema.stream().filter(filter(enabled).negate()).toList();
-    }
-
-    /** Returns the lines of a stored schema, if this release can continue from it. */
-    Set<String> parseSchema(String text) {
-        Set<String> lines = new LinkedHashSet<>(text.lines().toList());
-        List<String> missing =
-                lines.stream().filter(line -> !schema.contains(line)).limit(20).toList();
-        if (!missing.isEmpty()) {
-            throw new IllegalStateException("The data of the group has " + missing + ", which this program lacks."
-                    + " Run a release that has them, and skip no entry. After a rename, add "
-                    + "@StoredName with the original name");
+        Set<TableRows> seen = new HashSet<>();
+        for (Binding.OfTable table : state.tables()) {
+            if (!(table.in(first) instanceof Table<?, ?> one && seen.add(one.rows))
+                    || !(table.in(second) instanceof Table<?, ?> other && seen.add(other.rows))
+                    || !one.isWhole()) {
+                bindings.report(first.getClass().getSimpleName() + "." + table.field.getName()
+                        + ": its table is shared or a view. Initialize the field with new Table<>()");
+            }
         }
-        classes.requireAddableTo(lines);
-        return lines;
+        try {
+            if (first != second && bindings.hasNoProblems()) {
+                TableSet unused = dataOf(first);
+            }
+        } catch (UnstorableException e) {
+            bindings.report(e.getMessage());
+        }
+        bindings.requireNoProblems();
+    }
+
+    static Bindings newBindings(Set<String> discarded) {
+        return new Bindings(
+                element -> element.isAnnotationPresent(StoredName.class)
+                        ? element.getAnnotation(StoredName.class).value()
+                        : null,
+                Table.class,
+                discarded);
+    }
+
+    /** Returns the stored form of a state whose tables were filled without a group. */
+    TableSet dataOf(S filled) {
+        return TableSet.EMPTY.with(
+                new WorkingCopy<>(state, () -> filled, new UserCall(TableSet.EMPTY, 0), true).changes(false));
+    }
+
+    /** Returns the stored form of a state that the deprecated mode has written. */
+    TableSet dataOfFormatOne(byte[] json) {
+        return dataOf((S) FormatOneState.read(state, json));
+    }
+
+    /** Sends a request in a frame, and completes its future on the executor. */
+    static <R extends @Nullable Object> CompletableFuture<R> call(
+            RequestBindings codec,
+            Object request,
+            Function<byte[], CompletableFuture<byte[]>> sender,
+            Executor callbacks) {
+        try {
+            return ObjectReplies.passOn(
+                    sender.apply(codec.write(request)), reply -> (R) resultOf(codec, request, reply), callbacks);
+        } catch (UnstorableException e) {
+            return CompletableFuture.failedFuture(new CommandRejectedException(e.getMessage(), e));
+        }
+    }
+
+    static @Nullable Object resultOf(RequestBindings codec, Object request, byte[] reply) {
+        if (RequestCodec.kindOf(reply) != ObjectReplies.RESULT) {
+            throw ObjectReplies.exceptionOf(reply);
+        }
+        try {
+            return codec.readResult(request, reply, RequestCodec.HEADER_BYTES);
+        } catch (UnstorableException e) {
+            throw new ResultLostException(e.getMessage());
+        }
+    }
+
+    /** Returns a request for the log. */
+    static byte[] framed(byte kind, byte[] json) {
+        byte[] request = RequestCodec.framed(kind, json);
+        request[0] = OutcomeMachine.FORMAT;
+        return request;
+    }
+
+    boolean isInCommand() {
+        return equals(RUNNING.get());
+    }
+
+    /** Runs a command on a copy. Any failure leaves only a reply. */
+    CommandEffect run(byte[] request, UserCall call, long nowMillis, Supplier<Random> random) {
+        RUNNING.set(this);
+        try {
+            Command<S, ?> command = (Command<S, ?>) commands.read(request, RequestCodec.HEADER_BYTES);
+            WorkingCopy<S> copy = new WorkingCopy<>(state, initial, call, true);
+            Context context = new Context(copy, call.data, nowMillis, random);
+            byte[] result = commands.writeResult(command, command.applyTo(copy.state, context));
+            List<TableSet.Change> changes = copy.changes(true);
+            changes.addAll(context.timerChanges);
+            return new CommandEffect(RequestCodec.framed(ObjectReplies.RESULT, result), changes, context.emitted);
+        } catch (UnstorableException e) {
+            return CommandEffect.rejected(e.getMessage());
+        } catch (Throwable e) {
+            return CommandEffect.none(ObjectReplies.failed(e));
+        } finally {
+            RUNNING.remove();
+        }
+    }
+
+    private S copyOf(UserCall call) {
+        return new WorkingCopy<>(state, initial, call, false).state;
+    }
+
+    /** Runs a query on a copy, which then belongs to the caller. */
+    <R extends @Nullable Object> R read(Query<? super S, R> query, UserCall call) {
+        try {
+            return query.readFrom(copyOf(call));
+        } catch (UnstorableException e) {
+            throw new CommandRejectedException(e.getMessage(), e);
+        } catch (Throwable e) {
+            throw ObjectReplies.exceptionOf(ObjectReplies.failed(e));
+        }
+    }
+
+    /** Answers the query of a remote client. */
+    byte[] query(byte[] request, UserCall call) {
+        byte failure = ObjectReplies.REJECTED;
+        try {
+            if (RequestCodec.kindOf(request) != RequestCodec.QUERY && RequestCodec.kindOf(request) != CLIENT_QUERY) {
+                throw new UnstorableException("The bytes are no Query. Send it with a ReplicatedClient");
+            }
+            Query<S, ?> query = (Query<S, ?>) queries.read(request, RequestCodec.HEADER_BYTES);
+            Object result = query.readFrom(copyOf(call));
+            failure = ObjectReplies.NO_RESULT;
+            return RequestCodec.framed(ObjectReplies.RESULT, queries.writeResult(query, result));
+        } catch (UnstorableException e) {
+            return RequestCodec.ofText(failure, e.getMessage());
+        } catch (Throwable e) {
+            return ObjectReplies.failed(e);
+        }
+    }
+
+    /** Returns a receiver that passes events to the listener while the condition holds. */
+    EventPump.Receiver ofEvents(OutboxListener<Object> listener, BooleanSupplier permitted) {
+        return new EventPump.Receiver() {
+            @Override
+            public boolean receive(long id, byte[] event) throws Exception {
+                boolean receives = permitted.getAsBoolean();
+                if (receives) {
+                    listener.onEvent(id, eventOf(event));
+                }
+                return receives;
+            }
+
+            @Override
+            public boolean knows(byte[] event) {
+                return events.has(Binding.OfChoice.nameIn(event));
+            }
+        };
+    }
+
+    Object eventOf(byte[] bytes) {
+        return requireNonNull(
+                new BindingScope(BindingScope.Use.RESULT).readPart(events, BindingScope.parse(bytes, 0), ""));
+    }
+
+    /** Returns a listener that passes a copy of the state. */
+    Consumer<ChangeFeed.Difference> ofState(Consumer<? super S> listener) {
+        return difference -> listener.accept(copyOf(new UserCall(difference.current, 0)));
+    }
+
+    /** Returns a listener that passes the changed rows of one table. */
+    <K, V> Consumer<ChangeFeed.Difference> ofRows(
+            Function<? super S, ? extends Map<K, V>> selector, BiConsumer<? super K, ? super @Nullable V> listener) {
+        S sample = initial.get();
+        Object selected = selector.apply(sample);
+        Binding.OfTable table = state.tables().stream()
+                .filter(each -> each.in(sample) == selected)
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "The function of onRowChange returns no table. Return a field of the state that has a Table"));
+        Set<String> unstored = new TreeSet<>();
+        return difference -> {
+            TableRows rows = ((Table<?, ?>) requireNonNull(table.in(copyOf(new UserCall(difference.current, 0))))).rows;
+            Consumer<String> report =
+                    key -> ChangeFeed.call(() -> listener.accept((K) rows.keyOf(key), (V) rows.get(key)));
+            difference.forEachKey(WorkingCopy.nameOf(table), report);
+            // The rows of the constructor are in no difference until a command stores them, and it can remove some.
+            if (!unstored.equals(rows.touched.keySet())) {
+                unstored.addAll(rows.touched.keySet());
+                unstored.forEach(report);
+                unstored.retainAll(rows.touched.keySet());
+            }
+        };
+    }
+
+    private final class Context implements CommandContext {
+        final List<byte[]> emitted = new ArrayList<>();
+        final List<TableSet.Change> timerChanges = new ArrayList<>();
+        private final WorkingCopy<S> copy;
+        private final long nowMillis;
+        private final Supplier<Random> generators;
+        private TableSet timers;
+        private @Nullable Random random;
+
+        Context(WorkingCopy<S> copy, TableSet data, long nowMillis, Supplier<Random> generators) {
+            this.copy = copy;
+            this.timers = data;
+            this.nowMillis = nowMillis;
+            this.generators = generators;
+        }
+
+        @Override
+        public Instant now() {
+            return Instant.ofEpochMilli(nowMillis);
+        }
+
+        @Override
+        public Random random() {
+            if (random == null) {
+                random = generators.get();
+            }
+            return random;
+        }
+
+        @Override
+        public synchronized void emit(Object event) {
+            byte[] bytes = new BindingScope(BindingScope.Use.RESULT)
+                    .write(events, requireNonNull(event, "event"), null, "", BindingScope.MAX_MESSAGE_BYTES);
+            Object unused = eventOf(bytes); // An unreadable event would block all later ones.
+            copy.charge(RowMap.costOf("", bytes));
+            emitted.add(bytes);
+        }
+
+        @Override
+        public synchronized void schedule(String name, Instant time, Command<?, ?> command) {
+            if (name.length() > MAX_TIMER_NAME_CHARS || time.isAfter(LATEST_TIMER)) {
+                throw new IllegalArgumentException("Cannot schedule a command for " + time + " with a name of "
+                        + name.length() + " characters. Use a time before the year 10000, and at most "
+                        + MAX_TIMER_NAME_CHARS + " characters");
+            }
+            byte[] request = framed(OutcomeMachine.COMMAND, commands.write(requireNonNull(command, "command")));
+            Object unused = commands.read(request, RequestCodec.HEADER_BYTES);
+            // Rounds up, so that the command never sees an earlier time.
+            long dueMillis =
+                    time.isBefore(now()) ? nowMillis : time.plusNanos(999_999).toEpochMilli();
+            change(TimerRows.schedule(timers, name, dueMillis, dueMillis, request));
+        }
+
+        @Override
+        public synchronized boolean cancel(String name) {
+            List<TableSet.Change> changes = TimerRows.cancel(timers, requireNonNull(name, "name"));
+            change(changes);
+            return !changes.isEmpty();
+        }
+
+        private void change(List<TableSet.Change> changes) {
+            changes.forEach(each -> copy.charge(each.size()));
+            timers = timers.with(changes);
+            timerChanges.addAll(changes);
+        }
     }
 }

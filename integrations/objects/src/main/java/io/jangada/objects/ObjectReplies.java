@@ -3,10 +3,6 @@ package io.jangada.objects;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
-import io.jangada.objects.json.JsonIn;
-import io.jangada.objects.json.JsonOut;
-import io.jangada.objects.json.UnstorableException;
-import io.jangada.objects.json.ValueShape;
 import io.jangada.objects.outcome.CommandEffect;
 import io.jangada.remote.NoResultException;
 import java.util.Objects;
@@ -34,31 +30,14 @@ final class ObjectReplies {
 
     private ObjectReplies() {}
 
-    static byte[] of(ValueShape shape, @Nullable Object result) {
-        try {
-            return RequestCodec.framed(
-                    RESULT, JsonOut.write(shape, result, JsonOut.Mode.RESULT, JsonOut.ALL, JsonOut.MAX_MESSAGE_BYTES));
-        } catch (UnstorableException e) {
-            return RequestCodec.ofText(NO_RESULT, e.getMessage());
-        }
-    }
-
+    /** Returns the reply for an exception, with its superclasses after its location. */
     static byte[] failed(Throwable why) {
-        return failed(why, "");
-    }
-
-    /** Also names the superclasses of the exception, after its location. */
-    static byte[] failedWithParents(Throwable why) {
         StringBuilder parents = new StringBuilder();
         for (Class<?> type = why.getClass().getSuperclass();
                 type != null && type != Object.class;
                 type = type.getSuperclass()) {
             parents.append(CommandFailedException.PARENT).append(type.getName());
         }
-        return failed(why, parents.toString());
-    }
-
-    private static byte[] failed(Throwable why, String parents) {
         String message =
                 Objects.requireNonNullElse(messageOf(why), why.getClass().getName());
         String location = Stream.of(why.getStackTrace())
@@ -78,17 +57,6 @@ final class ObjectReplies {
             return why.getMessage();
         } catch (Throwable e) {
             return null;
-        }
-    }
-
-    static @Nullable Object decode(ValueShape shape, byte[] reply) {
-        if (RequestCodec.kindOf(reply) != RESULT) {
-            throw exceptionOf(reply);
-        }
-        try {
-            return JsonIn.read(shape, reply, RequestCodec.HEADER_BYTES, JsonOut.Mode.RESULT, JsonOut.ALL);
-        } catch (UnstorableException e) {
-            throw new ResultLostException(e.getMessage() + (e.isUnknown() ? ". Here, upgrade the caller" : ""));
         }
     }
 

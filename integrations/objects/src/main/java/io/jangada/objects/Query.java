@@ -15,8 +15,7 @@ public interface Query<S, R extends @Nullable Object> {
      * Returns the result, of which the caller gets a copy. An exception fails only this call, with a
      * {@link CommandFailedException}.
      *
-     * <p>In the {@linkplain Replicated#transactional transactional} mode, the state is a private copy. In the other
-     * mode, commands wait for this method, and it must not change the state or keep a reference to it.
+     * <p>The state is a private copy, and changes of it are dropped.
      */
     R readFrom(S state) throws Exception;
 }

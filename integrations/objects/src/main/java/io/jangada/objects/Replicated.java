@@ -15,7 +15,6 @@ import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.objects.outcome.TransactionRunner;
 import io.jangada.remote.RemoteServer;
-import io.jangada.session.SessionClock;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import java.io.IOException;
@@ -28,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -36,8 +34,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A member of a group that replicates a plain Java object.
@@ -54,16 +50,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All methods are thread-safe. Futures complete on a small pool of threads, so a dependent action never blocks the
  * node. They fail with a {@link CommandFailedException}, a {@link ResultLostException} or an
- * {@link io.jangada.api.error.RaftException}. Those threads, the listeners, and transactional commands and queries have
+ * {@link io.jangada.api.error.RaftException}. Those threads, the listeners, commands and queries have
  * the context class loader of the thread that has started the member.
  *
  * @param <S> the state
  */
 public final class Replicated<S> implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
-
     private final RunningObject<S> running;
-    private final ObjectMode<S> member;
+    private final ObjectMember<S> member;
 
     /**
      * An event that the listener has not accepted yet.
@@ -85,19 +79,7 @@ public final class Replicated<S> implements AutoCloseable {
      * @param initialState returns a new object. Each command and query calls it, so it must be fast
      */
     public static <S> Builder<S> transactional(Supplier<? extends S> initialState) {
-        return new Builder<>(requireNonNull(initialState, "initialState"), true);
-    }
-
-    /**
-     * Returns a builder for an object whose commands run on all members.
-     *
-     * @param initialState returns a new, equal object in each call and on all members
-     * @deprecated a command that throws or is not deterministic can damage the state. Use {@link #transactional}, and
-     *     move the data with {@link Builder#convertBackup}
-     */
-    @Deprecated(since = "0.7.0")
-    public static <S> Builder<S> builder(Supplier<? extends S> initialState) {
-        return new Builder<>(requireNonNull(initialState, "initialState"), false);
+        return new Builder<>(requireNonNull(initialState, "initialState"));
     }
 
     /**
@@ -127,38 +109,19 @@ public final class Replicated<S> implements AutoCloseable {
     /**
      * Returns up to {@code limit} of the oldest undelivered events. If a listener keeps failing, its event is the
      * first. Events that are set aside for a release that knows their class are last.
-     *
-     * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}
      */
     public CompletableFuture<List<PendingEvent>> pendingEvents(int limit) {
-        return transactionalMember().pendingEvents(limit, running::complete);
+        return member.pendingEvents(limit, running::complete);
     }
 
     /**
      * Removes an undelivered event on all members, and returns whether it existed.
-     *
-     * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}
      */
     public CompletableFuture<Boolean> dropEvent(long id) {
-        return transactionalMember().dropEvent(id, running::complete);
+        return member.dropEvent(id, running::complete);
     }
 
-    private TransactionalMember<S> transactionalMember() {
-        requireTransactional(member instanceof TransactionalMember);
-        return (TransactionalMember<S>) member;
-    }
-
-    private static void requireTransactional(boolean transactional) {
-        if (!transactional) {
-            throw new IllegalStateException("This method is not available in this mode. Use Replicated.transactional");
-        }
-    }
-
-    /**
-     * Stops this member, as {@link RaftNode#close} does. It first waits up to 3 seconds for the listener, and up to 15
-     * for a snapshot, so that the next release does not apply the commands of this one again. A JVM that ends without
-     * this call takes that snapshot too.
-     */
+    /** Stops this member, as {@link RaftNode#close} does. It first waits up to 3 seconds for the listener. */
     @Override
     public void close() {
         running.close();
@@ -175,26 +138,22 @@ public final class Replicated<S> implements AutoCloseable {
         private final List<Class<?>> commands = new ArrayList<>();
         private final List<Class<?>> queries = new ArrayList<>();
         private final List<Class<?>> events = new ArrayList<>();
-        private final RequestCodec codec = new RequestCodec(RequestCodec.COMMAND);
         private OutboxListener<Object> listeners = (id, event) -> {};
         private Consumer<Jangada<?>> nodeSettings = node -> {};
         private Consumer<RemoteServer.Builder<?>> serverSettings = server -> {};
         private BooleanSupplier delivers = () -> true;
-        private SessionOptions options;
-        private final boolean transactional;
+        private SessionOptions options = ObjectMember.OPTIONS;
         private final Set<String> discarded = new HashSet<>();
-        private final List<Function<TransactionalModel<S>, Consumer<ChangeFeed.Difference>>> changes =
+        private final List<Function<ObjectModel<S>, Consumer<ChangeFeed.Difference>>> changes =
                 new ArrayList<>();
         private TransactionRunner.Bounds bounds = TransactionRunner.Bounds.DEFAULT;
         private @Nullable String clientAddress;
 
-        private Builder(Supplier<? extends S> initialState, boolean transactional) {
+        private Builder(Supplier<? extends S> initialState) {
             this.initialState = initialState;
-            this.transactional = transactional;
-            this.options = transactional ? TransactionalMember.OPTIONS : ObjectMember.OPTIONS;
         }
 
-        /** Registers classes of {@link Command}. Later releases must keep them, unless the object is transactional. */
+        /** Registers classes of {@link Command}. */
         public Builder<S> commands(Class<?>... classes) {
             commands.addAll(List.of(classes));
             return this;
@@ -233,10 +192,9 @@ public final class Replicated<S> implements AutoCloseable {
 
         /**
          * Adds a listener that gets a copy of the state on this member: at the start, and after each change. It has its
-         * own thread, and one call can cover several commands. Only for a transactional object.
+         * own thread, and one call can cover several commands.
          */
         public Builder<S> onChange(Consumer<? super S> listener) {
-            requireTransactional(transactional);
             requireNonNull(listener, "listener");
             changes.add(model -> model.ofState(listener));
             return this;
@@ -250,36 +208,32 @@ public final class Replicated<S> implements AutoCloseable {
          */
         public <K, V> Builder<S> onRowChange(
                 Function<? super S, ? extends Map<K, V>> table, BiConsumer<? super K, ? super @Nullable V> listener) {
-            requireTransactional(transactional);
             requireNonNull(table, "table");
             requireNonNull(listener, "listener");
             changes.add(model -> model.ofRows(table, listener));
             return this;
         }
 
-        /** Sets the time after which the leader rejects a running command: 5 s by default. Only if transactional. */
+        /** Sets the time after which the leader rejects a running command: 5 s by default. */
         public Builder<S> commandTimeLimit(Duration limit) {
-            requireTransactional(transactional);
             bounds = new TransactionRunner.Bounds(limit, bounds.stateBytes());
             return this;
         }
 
         /**
          * Sets the size above which the leader rejects commands that enlarge the state: a quarter of its heap by
-         * default. Each row counts with its key, its JSON and 128 bytes. Only for a transactional object.
+         * default. Each row counts with its key, its JSON and 128 bytes.
          */
         public Builder<S> maxStateBytes(long bytes) {
-            requireTransactional(transactional);
             bounds = new TransactionRunner.Bounds(bounds.commandTime(), bytes);
             return this;
         }
 
         /**
          * Drops the stored values of removed fields, such as {@code "Order.note"}, whenever a command changes their
-         * row. By default they are kept for a rollback. Only for a transactional object.
+         * row. By default they are kept for a rollback.
          */
         public Builder<S> discardFields(String... names) {
-            requireTransactional(transactional);
             discarded.addAll(List.of(names));
             return this;
         }
@@ -344,7 +298,7 @@ public final class Replicated<S> implements AutoCloseable {
          * @throws IllegalArgumentException if a class cannot be stored. The message has the path of the field
          */
         public Replicated<S> start() throws IOException {
-            RunningObject<S> running = transactional ? startTransactional() : startDeterministic();
+            RunningObject<S> running = startMember();
             running.start(clientAddress, serverSettings);
             return new Replicated<>(running);
         }
@@ -357,11 +311,9 @@ public final class Replicated<S> implements AutoCloseable {
          * @param backup the output of {@link RaftNode#backup} for an object from {@link Replicated#builder}
          * @param converted the new file. It may exist if it has the same content
          * @throws IOException if a file cannot be used, or if the data does not fit these classes
-         * @throws IllegalStateException if the object is not {@linkplain #transactional transactional}
          */
         public void convertBackup(Path backup, Path converted) throws IOException {
-            requireTransactional(transactional);
-            TransactionalModel<S> model = setup().model();
+            ObjectModel<S> model = setup().model();
             BackupConversion.run(
                     requireNonNull(backup, "backup"),
                     requireNonNull(converted, "converted"),
@@ -376,80 +328,23 @@ public final class Replicated<S> implements AutoCloseable {
             return mode.checked(node.start());
         }
 
-        private RunningObject<S> startDeterministic() throws IOException {
-            ObjectMachine<S> machine = new ObjectMachine<>(model());
-            machine.model.jdkDataWarning().ifPresent(LOG::warn);
-            ExecutorService listenerThread = Executors.newSingleThreadExecutor(Surroundings.daemons("jangada-events"));
-            ObjectMember<S> member = new ObjectMember<>(
-                    startNode(machine.sessions, machine.mode),
-                    machine,
-                    options,
-                    SessionClock.system(),
-                    listeners,
-                    listenerThread);
-            member.delivery.permitted = delivers;
-            return new RunningObject<>(member, listenerThread);
-        }
-
-        private RunningObject<S> startTransactional() throws IOException {
-            TransactionalMember.Setup<S> setup = setup();
+        private RunningObject<S> startMember() throws IOException {
+            ObjectMember.Setup<S> setup = setup();
             OutcomeMachine machine = new OutcomeMachine();
             ExecutorService threads = Surroundings.newThreads();
             var node = startNode(machine, machine.mode);
             Surroundings surroundings = GuardedTasks.around(Surroundings.on(threads), node, machine);
-            return new RunningObject<>(new TransactionalMember<>(node, machine, setup, surroundings), threads);
+            return new RunningObject<>(new ObjectMember<>(node, machine, setup, surroundings), threads);
         }
 
-        TransactionalMember.Setup<S> setup() {
-            TransactionalModel<S> model = new TransactionalModel<>(initialState, commands, queries, events, discarded);
-            return new TransactionalMember.Setup<>(
+        ObjectMember.Setup<S> setup() {
+            ObjectModel<S> model = new ObjectModel<>(initialState, commands, queries, events, discarded);
+            return new ObjectMember.Setup<>(
                     model,
                     model.ofEvents(listeners, delivers),
                     changes.stream().map(each -> each.apply(model)).toList(),
                     options,
                     bounds);
-        }
-
-        ObjectModel<S> model() {
-            if (transactional) {
-                throw new IllegalStateException("A transactional object has no test machine, because its commands need"
-                        + " not be deterministic. Call them on a new state, or start a member with inMemory()");
-            }
-            return new ObjectModel<>(initialState, commands, queries, events);
-        }
-
-        /**
-         * Returns a new state machine for the testkit. It calls no listener, and fails for an unstorable state.
-         *
-         * <pre>{@code
-         * StateMachineSimulator.of(builder::testMachine, random -> builder.encode(new Deposit("ana", 5))).run();
-         * }</pre>
-         *
-         * @deprecated serves only {@link Replicated#builder}. Test a transactional command on a new state
-         */
-        @Deprecated(since = "0.7.0")
-        public StateMachine<byte[]> testMachine() {
-            return new SimulatedObject<>(model());
-        }
-
-        /**
-         * Returns the bytes of a command for a {@link #testMachine}.
-         *
-         * @deprecated serves only {@link Replicated#builder}. Use {@link Replicated#execute}
-         */
-        @Deprecated(since = "0.7.0")
-        public byte[] encode(Command<? super S, ?> command) {
-            return codec.encode(requireNonNull(command, "command"));
-        }
-
-        /**
-         * Returns the state of a {@link #testMachine}, for invariants.
-         *
-         * @deprecated serves only {@link Replicated#builder}. Use {@link Replicated#read}
-         */
-        @Deprecated(since = "0.7.0")
-        public S stateOf(StateMachine<byte[]> testMachine) {
-            return ((SimulatedObject<S>) testMachine).machine.state;
         }
     }
 }

@@ -2,11 +2,11 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.session.SessionOptions;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.RequestBindings;
-import io.jangada.objects.json.Shapes;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.OutcomeNode;
 import io.jangada.remote.RemoteClient;
@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedClient<S> implements AutoCloseable {
     private final RemoteClient<byte[]> remote;
-    private final RequestCodec commands = new RequestCodec(RequestCodec.COMMAND);
-    private final RequestCodec queries = new RequestCodec(RequestCodec.QUERY);
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final Map<Class<?>, RequestBindings> boundCommands = new ConcurrentHashMap<>();
     private final Map<Class<?>, RequestBindings> boundQueries = new ConcurrentHashMap<>();
@@ -57,14 +55,14 @@ public final class ReplicatedClient<S> implements AutoCloseable {
     public static <S> ReplicatedClient<S> start(List<String> addresses, Consumer<RemoteClient.Builder<?>> settings)
             throws IOException {
         RemoteClient.Builder<byte[]> builder =
-                RemoteClient.builder(addresses, ResultCodec.BYTES).options(ObjectMember.OPTIONS);
+                RemoteClient.builder(addresses, ResultCodec.BYTES).options(SessionOptions.DEFAULT.withWaiting(true));
         settings.accept(builder);
         return new ReplicatedClient<>(builder.start());
     }
 
     /** Applies a command exactly once, as {@link Replicated#execute} does. */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
-        return call(commands, requireNonNull(command, "command"), remote::propose);
+        return call(true, requireNonNull(command, "command"), remote::propose);
     }
 
     /** Runs a registered query. The result includes every command that had completed before. */
@@ -74,7 +72,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     /** Runs a registered query with another consistency. */
     public <R extends @Nullable Object> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {
-        return call(queries, requireNonNull(query, "query"), bytes -> remote.read(level, bytes));
+        return call(false, requireNonNull(query, "query"), bytes -> remote.read(level, bytes));
     }
 
     /** Sets the class loader of this application for a callback, because all clients of a JVM share their threads. */
@@ -89,53 +87,25 @@ public final class ReplicatedClient<S> implements AutoCloseable {
         }
     }
 
-    /**
-     * Members of both modes accept format 1. Other classes get a letter that only the transactional mode accepts. The
-     * reply shows which mode has written the result.
-     */
     private <R extends @Nullable Object> CompletableFuture<R> call(
-            RequestCodec common, Object request, Function<byte[], CompletableFuture<byte[]>> sender) {
-        boolean isCommand = common == commands;
-        CommandRejectedException notCommon;
-        try {
-            return ObjectReplies.passOn(
-                    sender.apply(common.encode(request)),
-                    reply -> (R)
-                            (RequestBindings.isResult(reply, RequestCodec.HEADER_BYTES)
-                                    ? TransactionalModel.resultOf(bound(request, isCommand), request, reply)
-                                    : ObjectReplies.decode(common.resultOf(request), reply)),
-                    this::complete);
-        } catch (UnstorableException e) {
-            notCommon = new CommandRejectedException(e.getMessage(), e);
-        }
+            boolean isCommand, Object request, Function<byte[], CompletableFuture<byte[]>> sender) {
         RequestBindings codec;
         try {
             codec = bound(request, isCommand);
         } catch (UnstorableException e) {
             return CompletableFuture.failedFuture(new CommandRejectedException(e.getMessage(), e));
         }
-        byte kind = isCommand ? OutcomeNode.CLIENT_COMMAND : TransactionalModel.CLIENT_QUERY;
-        CompletableFuture<R> second = TransactionalModel.call(
-                codec, request, json -> sender.apply(RequestCodec.framed(kind, json)), this::complete);
-        return ObjectReplies.passOn(
-                second.exceptionallyCompose(
-                        failure -> isFromOtherMode(failure) ? CompletableFuture.failedFuture(notCommon) : second),
-                result -> result,
-                this::complete);
-    }
-
-    private static boolean isFromOtherMode(Throwable failure) {
-        return ObjectReplies.causeOf(failure) instanceof CommandRejectedException rejected
-                && String.valueOf(rejected.getMessage()).contains("The bytes are no ");
+        byte kind = isCommand ? OutcomeNode.CLIENT_COMMAND : ObjectModel.CLIENT_QUERY;
+        return ObjectModel.call(codec, request, json -> sender.apply(RequestCodec.framed(kind, json)), this::complete);
     }
 
     private RequestBindings bound(Object request, boolean isCommand) {
         return (isCommand ? boundCommands : boundQueries)
-                .computeIfAbsent(Shapes.classOf(request), type -> bind(type, isCommand ? Command.class : Query.class));
+                .computeIfAbsent(Bindings.classOf(request), type -> bind(type, isCommand ? Command.class : Query.class));
     }
 
     private static RequestBindings bind(Class<?> request, Class<?> contract) {
-        Bindings bindings = TransactionalModel.newBindings(Set.of());
+        Bindings bindings = ObjectModel.newBindings(Set.of());
         RequestBindings codec = new RequestBindings(bindings, contract, List.of(request), null);
         bindings.requireNoProblems();
         return codec;

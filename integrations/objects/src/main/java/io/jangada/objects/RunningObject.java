@@ -26,14 +26,14 @@ final class RunningObject<S> {
     private static final int LISTENER_WAIT_SECONDS = 3;
     private static final int SNAPSHOT_WAIT_SECONDS = 15;
 
-    final ObjectMode<S> member;
+    final ObjectMember<S> member;
     private final ExecutorService threads;
     private final ForkJoinPool callbacks;
     private final Thread atExit = new Thread(this::takeLastSnapshot, "jangada-last-snapshot");
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable RemoteServer server;
 
-    RunningObject(ObjectMode<S> member, ExecutorService threads) {
+    RunningObject(ObjectMember<S> member, ExecutorService threads) {
         this.member = member;
         this.threads = threads;
         ClassLoader loader = Thread.currentThread().getContextClassLoader();

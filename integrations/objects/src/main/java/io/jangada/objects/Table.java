@@ -2,7 +2,7 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.objects.json.Shapes;
+import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.TableKey;
 import io.jangada.objects.outcome.KeySetView;
 import io.jangada.objects.outcome.SharedTree;
@@ -23,7 +23,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map for a field of a {@linkplain Replicated#transactional transactional} state. A command decodes only the
+ * A sorted map for a field of a {@link Replicated} state. A command decodes only the
  * rows that it uses, so its cost does not depend on the size of the table.
  *
  * <pre>{@code
@@ -51,7 +51,7 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
     private static final ClassValue<TableKey> KEYS = new ClassValue<>() {
         @Override
         protected TableKey computeValue(Class<?> type) {
-            return TransactionalModel.newBindings(Set.of()).keyOf(type);
+            return ObjectModel.newBindings(Set.of()).keyOf(type);
         }
     };
 
@@ -76,7 +76,7 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
     }
 
     private static String stored(@Nullable Object key) {
-        return KEYS.get(Shapes.classOf(requireNonNull(key, "key"))).encode(key);
+        return KEYS.get(Bindings.classOf(requireNonNull(key, "key"))).encode(key);
     }
 
     /** Returns the lowest string above this one. */

@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /** The calls of a transactional {@link Replicated}, on the node, the clock and the threads of a simulation. */
 public final class SimulatedReplica<S> {
-    private final TransactionalMember<S> member;
+    private final ObjectMember<S> member;
     private final Executor callbacks;
 
     public SimulatedReplica(
@@ -21,7 +21,7 @@ public final class SimulatedReplica<S> {
             Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
             Surroundings surroundings) {
         OutcomeMachine machine = new OutcomeMachine();
-        member = new TransactionalMember<>(startNode.apply(machine), machine, builder.setup(), surroundings);
+        member = new ObjectMember<>(startNode.apply(machine), machine, builder.setup(), surroundings);
         callbacks = surroundings.threads();
         member.start();
     }

@@ -187,7 +187,7 @@ class ListedStarterTest {
         @Bean
         @Deprecated
         Replicated.Builder<Total> total() {
-            return Replicated.builder(Total::new).commands(Increase.class);
+            return Replicated.transactional(Total::new).commands(Increase.class);
         }
 
         @Bean

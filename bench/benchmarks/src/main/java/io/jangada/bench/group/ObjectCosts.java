@@ -33,8 +33,7 @@ final class ObjectCosts {
     }
 
     Table run() throws IOException, InterruptedException {
-        measure("deprecated mode", List.of(ObjectNode.DEPRECATED), 0);
-        measure("transactional", List.of(), 0);
+        measure("no rows", List.of(), 0);
         for (int size : List.of(FEW_ROWS, Math.min(MANY_ROWS, setup.size()))) {
             measure(String.format(Locale.ROOT, "%,d rows", size), List.of(), size);
         }
@@ -43,7 +42,7 @@ final class ObjectCosts {
         FIGURES.forEach(figure -> columns.add(figure.title));
         return new Table(
                 "Replicated objects",
-                "The leader executes commands that change two fields. In an object with rows, which is transactional,"
+                "The leader executes commands that change two fields. In an object with rows,"
                         + " they also change one row. The object with a size in MB takes one snapshot, on the leader."
                         + " Each node has a heap of " + heapMebibytes() + " MiB.",
                 columns,

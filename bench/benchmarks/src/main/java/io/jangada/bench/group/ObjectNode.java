@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 
@@ -23,9 +22,6 @@ import java.util.zip.CRC32C;
  * also changes one.
  */
 final class ObjectNode implements BenchedNode {
-    /** The system property for an object in the deprecated mode. */
-    static final String DEPRECATED = "jangada.bench.deprecatedMode";
-
     private static final int ROWS_PER_COMMAND = 1_000;
     /** A prime, so that consecutive commands change distant rows and reach all of them. */
     private static final long STRIDE = 7_368_787;
@@ -77,11 +73,8 @@ final class ObjectNode implements BenchedNode {
 
     private final Replicated<Tally> object;
 
-    @Deprecated // It can start the deprecated mode.
     private ObjectNode(int self, Path folder, List<Integer> ports) throws IOException {
-        Replicated.Builder<Tally> builder = Boolean.getBoolean(DEPRECATED)
-                ? Replicated.builder(() -> new Tally(new TreeMap<>()))
-                : Replicated.transactional(() -> new Tally(new Table<>()));
+        Replicated.Builder<Tally> builder = Replicated.transactional(() -> new Tally(new Table<>()));
         if (Boolean.getBoolean(NodeControl.LONG_LOG)) {
             builder.node(node -> node.snapshots(SnapshotPolicy.ON_REQUEST));
         }

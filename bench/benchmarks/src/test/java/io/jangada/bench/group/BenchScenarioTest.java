@@ -51,8 +51,7 @@ final class BenchScenarioTest {
 
         assertThat(table.rows().stream().map(row -> row.get(0)).distinct())
                 .containsExactly(
-                        "deprecated mode",
-                        "transactional",
+                        "no rows",
                         "1,000 rows",
                         "10,000 rows",
                         "10 MB, no snapshot",

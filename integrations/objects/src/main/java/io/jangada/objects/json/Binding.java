@@ -14,8 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of one declared type in the transactional mode. The JSON extends that of {@link ValueShape}, so the
- * events and the clients of the other mode fit. Only declared types decide which classes are created. Thread-safe.
+ * The stored form of one declared type. Only declared types decide which classes are created. Thread-safe.
  */
 public abstract class Binding {
     final Class<?> type;
@@ -50,9 +49,9 @@ public abstract class Binding {
 
     /** An immutable value of Java. A number is read as any type of number that holds it exactly. */
     static final class OfScalar extends Binding {
-        private final ScalarShape shape;
+        private final Scalar shape;
 
-        OfScalar(ScalarShape shape) {
+        OfScalar(Scalar shape) {
             super(shape.type);
             this.shape = shape;
         }
@@ -60,7 +59,7 @@ public abstract class Binding {
         @Override
         void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
             if (!shape.boxed.isInstance(value)) {
-                throw new UnstorableException("it holds a " + value.getClass().getName() + ". Store a " + shape.name);
+                throw new UnstorableException("it holds a " + value.getClass().getName() + ". Store a " + shape.type.getSimpleName());
             } else if (value instanceof Long || value instanceof Integer) {
                 out.json().writeNumber(((Number) value).longValue());
             } else if (value instanceof Boolean flag) {
@@ -111,7 +110,7 @@ public abstract class Binding {
                     String name = bindings.nameOf(type.getDeclaredField(((Enum<?>) value).name()));
                     Object other = values.put(name, value);
                     if (other != null) {
-                        throw SchemaWalk.sameName(other, value);
+                        throw UnstorableException.sameName(other, value);
                     }
                     names.put(value, name);
                 } catch (NoSuchFieldException e) {
@@ -192,7 +191,7 @@ public abstract class Binding {
         void add(String name, Binding option) {
             Binding other = options.put(name, option);
             if (other != null && other.type != option.type) {
-                throw SchemaWalk.sameName(other.type, option.type);
+                throw UnstorableException.sameName(other.type, option.type);
             }
             names.put(option.type, name);
         }
@@ -204,7 +203,7 @@ public abstract class Binding {
 
         /** Returns the name of the class in stored bytes, without reading the value. */
         public static String nameIn(byte[] json) {
-            try (JsonParser in = JsonOut.JSON.createParser(json)) {
+            try (JsonParser in = BindingScope.JSON.createParser(json)) {
                 in.nextToken();
                 return String.valueOf(in.nextTextValue());
             } catch (IOException e) {
@@ -219,7 +218,7 @@ public abstract class Binding {
 
         @Override
         void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
-            String name = names.get(Shapes.classOf(value));
+            String name = names.get(Bindings.classOf(value));
             if (name == null) {
                 throw new UnstorableException(
                         value.getClass().getName() + " is no registered " + kind + ". Register it on the builder");

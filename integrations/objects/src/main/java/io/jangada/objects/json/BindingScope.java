@@ -2,6 +2,8 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,7 +22,13 @@ import org.jspecify.annotations.Nullable;
  * is written twice, and keeps the fields that this release does not know. Not thread-safe.
  */
 public final class BindingScope {
-    static final ObjectMapper TREES = new ObjectMapper();
+    /** The largest command, query, result or event. */
+    public static final int MAX_MESSAGE_BYTES = 16 << 20;
+
+    static final JsonFactory JSON = newFactory();
+    static final ObjectMapper TREES = new ObjectMapper(JSON);
+
+    private static final int MAX_DEPTH = 100;
 
     /** The rules for values. */
     public enum Use {
@@ -68,6 +76,23 @@ public final class BindingScope {
         this.use = use;
     }
 
+    /** Returns a factory without a limit for strings, which Jackson 2.23 also applies to the Base64 of a byte array. */
+    private static JsonFactory newFactory() {
+        try {
+            return new JsonFactory()
+                    .setStreamReadConstraints(StreamReadConstraints.builder()
+                            .maxStringLength(Integer.MAX_VALUE)
+                            .build());
+        } catch (LinkageError e) {
+            return new JsonFactory(); // Jackson 2.14 has no limits.
+        }
+    }
+
+    private static UnstorableException tooDeep() {
+        return new UnstorableException(
+                "it is in a cycle, or nested more than " + MAX_DEPTH + " levels deep. Refer to other objects by an id");
+    }
+
     /** Returns the JSON in the bytes from this offset. */
     public static JsonNode parse(byte[] bytes, int offset) {
         try {
@@ -95,7 +120,7 @@ public final class BindingScope {
                 super.write(part, offset, length);
             }
         };
-        try (JsonGenerator generator = JsonOut.JSON.createGenerator(bytes)) {
+        try (JsonGenerator generator = JSON.createGenerator(bytes)) {
             json = generator;
             writePart(binding, value, previous, "");
         } catch (UnstorableException e) {
@@ -109,8 +134,8 @@ public final class BindingScope {
     /** Returns the value of this JSON. The path is for errors. */
     public @Nullable Object readPart(Binding binding, JsonNode value, String path) {
         try {
-            if (++depth > JsonOut.MAX_DEPTH) {
-                throw JsonOut.tooDeep();
+            if (++depth > MAX_DEPTH) {
+                throw tooDeep();
             }
             requireNoReference(binding, value);
             binding.require(!value.isNull() || !binding.type.isPrimitive());
@@ -135,8 +160,8 @@ public final class BindingScope {
     void writePart(Binding binding, @Nullable Object value, @Nullable JsonNode previous, String step)
             throws IOException {
         try {
-            if (++depth > JsonOut.MAX_DEPTH) {
-                throw JsonOut.tooDeep();
+            if (++depth > MAX_DEPTH) {
+                throw tooDeep();
             } else if (value == null) {
                 json().writeNull();
             } else {

@@ -52,6 +52,16 @@ public final class Bindings {
         this.discarded = discarded;
     }
 
+    /** Returns the class of a value. That of an enum value with a body is its enum. */
+    public static Class<?> classOf(Object value) {
+        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    }
+
+    /** Returns the first type argument with which a class implements an interface. */
+    static Class<?> targetOf(Class<?> request, Class<?> contract) {
+        return argument(TYPES.constructType(request), contract, 0).getRawClass();
+    }
+
     /** Records a problem with its remedy. */
     public void report(String problem) {
         problems.add(problem);
@@ -192,7 +202,7 @@ public final class Bindings {
 
     private Binding exact(JavaType type, String path) {
         Class<?> raw = type.getRawClass();
-        ScalarShape scalar = ScalarShape.of(raw);
+        Scalar scalar = Scalar.of(raw);
         Class<?> container = CONTAINERS.stream()
                 .filter(each -> each.isAssignableFrom(raw))
                 .findFirst()

@@ -210,7 +210,7 @@ enum ContainerKind {
     }
 
     private <E extends Enum<E>> Object ofEnum(List<?> items, Class<?> declared) {
-        Class<E> key = (Class<E>) (items.isEmpty() ? declared : Shapes.classOf(items.get(0)));
+        Class<E> key = (Class<E>) (items.isEmpty() ? declared : Bindings.classOf(items.get(0)));
         if (this == ENUM_MAP) {
             return filled(new EnumMap<>(key), items);
         }

@@ -72,7 +72,7 @@ final class FieldsBinding extends Binding {
         Part other = parts.put(
                 stored, new Part(stored, "." + field.getName(), parts.size(), field, binding, refilled, order));
         if (other != null) {
-            throw SchemaWalk.sameName(other.field, field);
+            throw UnstorableException.sameName(other.field, field);
         }
     }
 

@@ -25,7 +25,7 @@ public final class FormatOneState {
         state.tables().forEach(table -> tables.put(table.name, table));
         Map<Binding.OfTable, Map<Object, Object>> rows = new HashMap<>();
         ObjectNode fields = BindingScope.TREES.createObjectNode();
-        try (JsonParser in = JsonOut.JSON.createParser(json)) {
+        try (JsonParser in = BindingScope.JSON.createParser(json)) {
             state.root().require(in.nextToken() == JsonToken.START_OBJECT);
             for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
                 Binding.OfTable table = tables.get(name);

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the commands or the queries of the transactional mode, and their results, to JSON. Thread-safe. */
+/** Converts the commands or the queries, and their results, to JSON. Thread-safe. */
 public final class RequestBindings {
     private final Binding.OfChoice requests;
     private final Map<Class<?>, Binding> results = new ConcurrentHashMap<>();
@@ -26,7 +26,7 @@ public final class RequestBindings {
         for (Class<?> each : requests.classes()) {
             if (state != null
                     && !(contract.isAssignableFrom(each)
-                            && Shapes.targetOf(each, contract).isAssignableFrom(state))) {
+                            && Bindings.targetOf(each, contract).isAssignableFrom(state))) {
                 bindings.report(each.getSimpleName() + ": it is registered for another purpose or state. Implement "
                         + contract.getSimpleName() + "<" + state.getSimpleName() + ", ...>");
             } else {
@@ -37,7 +37,7 @@ public final class RequestBindings {
 
     /** Returns the JSON of a request. */
     public byte[] write(Object request) {
-        return new BindingScope(BindingScope.Use.COMMAND).write(requests, request, null, "", JsonOut.MAX_MESSAGE_BYTES);
+        return new BindingScope(BindingScope.Use.COMMAND).write(requests, request, null, "", BindingScope.MAX_MESSAGE_BYTES);
     }
 
     /** Returns the request in the bytes from this offset. */
@@ -48,16 +48,11 @@ public final class RequestBindings {
         return requireNonNull(request);
     }
 
-    /** Returns the JSON of the result of a request. It starts with a space, unlike that of the deprecated mode. */
+    /** Returns the JSON of the result of a request. Clients of 0.7.0 need its leading space. */
     public byte[] writeResult(Object request, @Nullable Object result) {
         byte[] json = new BindingScope(BindingScope.Use.RESULT)
-                .write(resultOf(request), result, null, "the result", JsonOut.MAX_MESSAGE_BYTES - 1);
+                .write(resultOf(request), result, null, "the result", BindingScope.MAX_MESSAGE_BYTES - 1);
         return ByteBuffer.allocate(1 + json.length).put((byte) ' ').put(json).array();
-    }
-
-    /** Returns whether {@link #writeResult} has written the bytes from this offset. */
-    public static boolean isResult(byte[] bytes, int offset) {
-        return bytes.length > offset && bytes[offset] == ' ';
     }
 
     /** Returns the result in the bytes from this offset. */
@@ -67,6 +62,6 @@ public final class RequestBindings {
     }
 
     private Binding resultOf(Object request) {
-        return requireNonNull(results.get(Shapes.classOf(request)));
+        return requireNonNull(results.get(Bindings.classOf(request)));
     }
 }

@@ -6,7 +6,6 @@ public final class UnstorableException extends IllegalArgumentException {
     private static final int MAX_PATH_CHARS = 200;
 
     private String path = "";
-    private boolean unknown;
 
     public UnstorableException(String problem) {
         super(problem);
@@ -16,17 +15,8 @@ public final class UnstorableException extends IllegalArgumentException {
         super(problem, cause);
     }
 
-    /** Returns an exception for a name that the schema lacks. */
-    static UnstorableException unknown(String name) {
-        UnstorableException failure = new UnstorableException(shortened(name) + " is not known to all members."
-                + " Register it on the builder or add it to its class, and upgrade all members before you use it");
-        failure.unknown = true;
-        return failure;
-    }
-
-    /** Returns whether a later schema may accept the value. */
-    public boolean isUnknown() {
-        return unknown;
+    static UnstorableException sameName(Object one, Object other) {
+        return new UnstorableException(one + " and " + other + " have the same name. Give one of them a @StoredName");
     }
 
     /** Adds a step to the start of the path. */

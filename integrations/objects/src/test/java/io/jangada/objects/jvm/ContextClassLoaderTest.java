@@ -51,7 +51,6 @@ final class ContextClassLoaderTest {
     }
 
     @Test
-    @Deprecated
     void eachApplicationKeepsItsLoader(@TempDir Path folder) throws Exception {
         ClassLoader outer = Thread.currentThread().getContextClassLoader();
         // The second application meets the shared threads that the first has started.
@@ -60,7 +59,7 @@ final class ContextClassLoaderTest {
             CompletableFuture<ClassLoader> ofListener = new CompletableFuture<>();
             String address = "127.0.0.1:" + FreePorts.next();
             Thread.currentThread().setContextClassLoader(application);
-            try (Replicated<Shop> shop = Replicated.builder(Shop::new)
+            try (Replicated<Shop> shop = Replicated.transactional(Shop::new)
                             .commands(Place.class)
                             .onEvent(
                                     Place.class,

@@ -70,7 +70,7 @@ class RisingEventIdsTest {
     }
 
     private Replicated<Shop> start(Path folder, Consumer<Jangada<?>> settings) throws IOException {
-        return Replicated.builder(Shop::new)
+        return Replicated.transactional(Shop::new)
                 .commands(Place.class)
                 .onEvent(Placed.class, (id, event) -> idOf(event.number()).complete(id))
                 .directory(folder)

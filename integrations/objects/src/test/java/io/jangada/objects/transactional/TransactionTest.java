@@ -4,7 +4,6 @@ import static io.jangada.objects.transactional.ObjectGroup.failureOf;
 import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.OverloadedException;
@@ -462,34 +461,6 @@ final class TransactionTest {
         @Override
         public Long applyTo(Counter counter, CommandContext context) {
             return ++counter.count;
-        }
-    }
-
-    @Test
-    @Deprecated
-    void eachModeRefusesTheFolderOfTheOther() throws IOException {
-        one.start(0, Replicated.builder(Counter::new).commands(Add.class))
-                .execute(new Add())
-                .join();
-        assertThatThrownBy(() ->
-                        one.start(0, Replicated.transactional(Counter::new).commands(Add.class)))
-                .hasMessageContaining("written with Replicated.builder");
-        assertThat(one.start(0, Replicated.builder(Counter::new).commands(Add.class))
-                        .execute(new Add())
-                        .join())
-                .isEqualTo(2);
-
-        try (ObjectGroup other = new ObjectGroup(1)) {
-            other.start(0, Replicated.transactional(Counter::new).commands(Add.class))
-                    .execute(new Add())
-                    .join();
-            assertThatThrownBy(() ->
-                            other.start(0, Replicated.builder(Counter::new).commands(Add.class)))
-                    .hasMessageContaining("written with Replicated.transactional");
-            assertThat(other.start(0, Replicated.transactional(Counter::new).commands(Add.class))
-                            .execute(new Add())
-                            .join())
-                    .isEqualTo(2);
         }
     }
 }

@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -80,7 +79,7 @@ final class ObjectsProgram implements Program {
 
     @Deprecated
     private static Replicated.Builder<Shop> deprecatedMode() {
-        return Replicated.builder(() -> new Shop(new TreeMap<>()));
+        return Replicated.transactional(() -> new Shop(new Table<>()));
     }
 
     private void deliver(long id, Ordered event) {

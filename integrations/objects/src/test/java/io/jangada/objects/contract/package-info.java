@@ -1,5 +1,0 @@
-/** Tests of the promises of the manual. They use only exported packages. */
-@NullMarked
-package io.jangada.objects.contract;
-
-import org.jspecify.annotations.NullMarked;
