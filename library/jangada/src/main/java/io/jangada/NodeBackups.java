@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.UUID;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.error.SnapshotFailedException;
@@ -44,6 +45,11 @@ record NodeBackups(LocalNode<?> node, SnapshotStore snapshots, BlockingCalls cal
 
     SnapshotMeta write(Path file) throws IOException {
         return save(() -> await(open()), file);
+    }
+
+    Path fileForReplaced(long index) {
+        Path folder = snapshots.workFolder().orElseGet(calls::temporaryFolder);
+        return folder.resolve("replaced-" + index + "-" + UUID.randomUUID() + ".backup").toAbsolutePath();
     }
 
     SnapshotMeta rescue(Path file) throws IOException {

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,9 +120,7 @@ final class Rollback implements Backup {
 
     @Override
     public void saveReplaced(SnapshotMeta replaced) throws IOException {
-        Path folder = backups.snapshots().workFolder().orElseGet(backups.calls()::temporaryFolder);
-        Path file = folder.resolve("replaced-" + replaced.index() + "-" + UUID.randomUUID() + ".backup")
-                .toAbsolutePath();
+        Path file = backups.fileForReplaced(replaced.index());
         backups.save(() -> backups.export(replaced), file);
         saved = file;
         deleteIfFailed();

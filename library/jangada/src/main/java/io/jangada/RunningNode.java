@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.FolderBackups;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
@@ -30,7 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** A node that owns its storage and transport, and closes them. */
-final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>, MemberReports, ReleaseGate {
+final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>, FolderBackups, MemberReports, ReleaseGate {
     private final LocalNode<R> node;
     private final MemberAddresses addresses;
     private final Protection protection;
@@ -114,6 +115,13 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     @Override
     public SnapshotMeta backup(Path file) throws IOException {
         return backups.write(file);
+    }
+
+    @Override
+    public Path backUpBeforeReplacing() throws IOException {
+        Path file = backups.fileForReplaced(node.status().appliedIndex());
+        backups.write(file);
+        return file;
     }
 
     @Override

@@ -1,5 +1,11 @@
 package io.jangada.objects;
 
+import io.jangada.objects.outcome.CommandEffect;
+import io.jangada.objects.outcome.TableSet;
+import io.jangada.objects.outcome.UserCall;
+import io.jangada.objects.schema.SchemaKeeper;
+import java.util.Optional;
+import io.jangada.api.internal.FolderBackups;
 import io.jangada.api.Observation;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
@@ -17,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,30 +51,53 @@ final class ObjectMember<S> {
     /** For the listener and the operator, who must not queue after other callers. */
     private final SessionKeeper ownSession;
 
-    private final AtomicBoolean marked = new AtomicBoolean();
+    private final SchemaKeeper keeper;
+    private final List<ChangeFeed> feeds;
+
+    /** The schema of the latest snapshot that this class has requested, and the end of that snapshot. */
+    private volatile RowMap snapshotSchema = RowMap.EMPTY;
+
+    private volatile CompletableFuture<?> snapshot = CompletableFuture.completedFuture(null);
     private volatile @Nullable TransactionRunner runner;
 
     ObjectMember(
-            RaftNode<SessionReply<byte[]>> node, OutcomeMachine machine, Setup<S> setup, Surroundings surroundings) {
+            RaftNode<SessionReply<byte[]>> node,
+            OutcomeMachine machine,
+            Setup<S> setup,
+            Surroundings surroundings,
+            FolderBackups backups) {
         this.node = node;
         this.machine = machine;
         this.setup = setup;
         this.surroundings = surroundings;
-        this.callers = new OutcomeNode(node, machine, setup.options.deadline(), surroundings);
-        this.delivery = new EventPump(node, machine, setup.events, surroundings);
+        this.keeper = new SchemaKeeper(
+                node, machine, setup.model.release, new Parts(), backups, surroundings, setup.bounds.stateBytes());
+        this.feeds = setup.changes.stream()
+                .map(listener -> new ChangeFeed(machine, listener, keeper::serves, surroundings))
+                .toList();
+        this.callers = new OutcomeNode(node, machine, (data, waits) -> keeper.readable(data, waits, setup.options.deadline()), setup.options.deadline(), surroundings);
+        this.delivery = new EventPump(node, machine, setup.events, keeper::isSettled, surroundings);
         this.callerSession = new SessionKeeper(callers, setup.options, surroundings.clock());
         this.ownSession = new SessionKeeper(callers, OPTIONS, surroundings.clock());
     }
 
-    void start() {
+    /**
+     * Compares the release with the data that the node has so far, and begins the work.
+     *
+     * @param isCurrent whether that is all data of the group
+     */
+    void start(boolean isCurrent) {
+        snapshotSchema = machine.version().data().table(TableSet.SCHEMA);
+        keeper.start(isCurrent);
         machine.onChange(this::changed);
-        setup.changes.forEach(listener -> new ChangeFeed(machine, listener, surroundings).start());
+        feeds.forEach(ChangeFeed::start);
         Observation unused = node.whileLeading(term -> {
+            keeper.lead(term);
             TransactionRunner started = new TransactionRunner(
                     term,
                     node::groupTime,
                     machine,
-                    (request, call, nowMillis) -> setup.model.run(request, call, nowMillis, surroundings.random()),
+                    new Parts(),
                     setup.bounds,
                     setup.options.deadline(),
                     surroundings);
@@ -85,18 +113,16 @@ final class ObjectMember<S> {
         if (current != null) {
             current.wake();
         }
-        if (machine.version().isUsed() && !marked.get() && marked.compareAndSet(false, true)) {
-            surroundings.threads().execute(() -> {
-                if (needsSnapshot()) {
-                    node.takeSnapshot();
-                }
-            });
+        RowMap schema = machine.version().data().table(TableSet.SCHEMA);
+        if (!schema.hasSameRows(snapshotSchema)) {
+            snapshotSchema = schema;
+            snapshot = CompletableFuture.supplyAsync(node::takeSnapshot, surroundings.threads()).thenCompose(taken -> taken);
         }
     }
 
-    /** The other mode refuses a snapshot of this one when it starts, but a log only when it applies it. */
-    boolean needsSnapshot() {
-        return machine.version().isUsed() && node.newestSnapshot().isEmpty();
+    /** Returns the snapshot that follows each change of the schema. A start sees the log only with a quorum. */
+    CompletableFuture<?> snapshotOfSchema() {
+        return snapshot;
     }
 
     <R extends @Nullable Object> CompletableFuture<R> execute(
@@ -170,5 +196,34 @@ final class ObjectMember<S> {
 
     void nodeClosed() {
         callers.endCalls();
+        keeper.recheck();
+    }
+
+    private final class Parts implements TransactionRunner.Program, SchemaKeeper.Member {
+        @Override
+        public CommandEffect run(byte[] request, UserCall call, long nowMillis) {
+            return setup.model.run(request, call, nowMillis, surroundings.random());
+        }
+
+        @Override
+        public boolean accepts(TableSet data) {
+            return keeper.isSettled(data);
+        }
+
+        @Override
+        public List<TableSet.Change> initialChanges(TableSet data) {
+            return setup.model.initialChanges(data);
+        }
+
+        @Override
+        public CompletableFuture<Boolean> submit(byte[] request) {
+            return ownSession.submit(request).thenApply(reply -> RequestCodec.kindOf(reply) == ObjectReplies.RESULT);
+        }
+
+        @Override
+        public void checked() {
+            feeds.forEach(ChangeFeed::restored);
+            Optional.ofNullable(runner).ifPresent(TransactionRunner::wake);
+        }
     }
 }

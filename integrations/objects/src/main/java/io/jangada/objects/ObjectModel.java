@@ -1,5 +1,12 @@
 package io.jangada.objects;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.jangada.objects.json.Defaults;
+import io.jangada.objects.schema.Fit;
+import io.jangada.objects.schema.Release;
+import io.jangada.objects.schema.SchemaKeeper;
+import io.jangada.objects.schema.Step;
+import java.util.LinkedHashMap;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.error.CommandRejectedException;
@@ -48,7 +55,11 @@ final class ObjectModel<S> {
     private static final Instant LATEST_TIMER = Instant.parse("9999-12-31T00:00:00Z");
     private static final ThreadLocal<Object> RUNNING = new ThreadLocal<>();
 
+    /** The migrations and the declared defaults of a builder. */
+    record Evolution(Map<String, Migration> migrations, Map<String, @Nullable Object> added) {}
+
     final RequestBindings commands;
+    final Release release;
     private final RequestBindings queries;
     private final Binding.OfChoice events;
     private final Bindings.OfState state;
@@ -59,8 +70,8 @@ final class ObjectModel<S> {
             Collection<Class<?>> commands,
             Collection<Class<?>> queries,
             Collection<Class<?>> events,
-            Set<String> discarded) {
-        Bindings bindings = newBindings(Set.copyOf(discarded));
+            Evolution evolution) {
+        Bindings bindings = newBindings();
         S first = requireNonNull(initial.get(), "the initial state");
         S second = initial.get();
         this.initial = initial;
@@ -80,34 +91,55 @@ final class ObjectModel<S> {
                         + ": its table is shared or a view. Initialize the field with new Table<>()");
             }
         }
-        try {
-            if (first != second && bindings.hasNoProblems()) {
-                TableSet unused = dataOf(first);
-            }
-        } catch (UnstorableException e) {
-            bindings.report(e.getMessage());
-        }
+        Map<String, List<Step>> steps = new LinkedHashMap<>();
+        evolution.migrations.forEach((name, migration) -> steps.put(name, migration.bind(bindings)));
+        bindings.requireNoProblems();
+        Release.Classes classes = new Release.Classes(state, this.events, this.commands.requests);
+        this.release = new Release(classes, steps, evolution.added, varyingTables(first, second, bindings), bindings);
         bindings.requireNoProblems();
     }
 
-    static Bindings newBindings(Set<String> discarded) {
+    /** Returns the tables whose initial rows differ in two states, and reports a state that cannot be stored. */
+    private Set<String> varyingTables(S first, S second, Bindings bindings) {
+        Set<String> varying = new HashSet<>();
+        try {
+            TableSet one = dataOf(first);
+            TableSet other = dataOf(second);
+            for (Binding.OfTable table : state.tables()) {
+                RowMap rows = one.table(WorkingCopy.nameOf(table));
+                if (!rows.hasSameRows(other.table(WorkingCopy.nameOf(table)))) {
+                    varying.add(table.name);
+                }
+            }
+        } catch (UnstorableException e) {
+            bindings.report(e.getMessage());
+            bindings.requireNoProblems();
+        }
+        return varying;
+    }
+
+    static Bindings newBindings() {
         return new Bindings(
                 element -> element.isAnnotationPresent(StoredName.class)
                         ? element.getAnnotation(StoredName.class).value()
                         : null,
-                Table.class,
-                discarded);
+                Table.class);
     }
 
     /** Returns the stored form of a state whose tables were filled without a group. */
     TableSet dataOf(S filled) {
         return TableSet.EMPTY.with(
-                new WorkingCopy<>(state, () -> filled, new UserCall(TableSet.EMPTY, 0), true).changes(false));
+                new WorkingCopy<>(state, () -> filled, new UserCall(TableSet.EMPTY, 0), null, true).changes(false));
     }
 
     /** Returns the stored form of a state that the deprecated mode has written. */
     TableSet dataOfFormatOne(byte[] json) {
         return dataOf((S) FormatOneState.read(state, json));
+    }
+
+    /** Returns the changes of a command that does nothing: the initial state, and the rows of added tables. */
+    List<TableSet.Change> initialChanges(TableSet data) {
+        return new WorkingCopy<>(state, initial, new UserCall(data, 0), release.forReading(data).ofState(), true).changes(false);
     }
 
     /** Sends a request in a frame, and completes its future on the executor. */
@@ -150,12 +182,20 @@ final class ObjectModel<S> {
     CommandEffect run(byte[] request, UserCall call, long nowMillis, Supplier<Random> random) {
         RUNNING.set(this);
         try {
-            Command<S, ?> command = (Command<S, ?>) commands.read(request, RequestCodec.HEADER_BYTES);
-            WorkingCopy<S> copy = new WorkingCopy<>(state, initial, call, true);
+            List<TableSet.Change> offered = SchemaKeeper.changesOfOffer(request, call.data);
+            if (offered != null) {
+                return new CommandEffect(RequestCodec.ofText(ObjectReplies.RESULT, ""), offered, List.of());
+            }
+            Fit fit = release.forReading(call.data);
+            JsonNode json = BindingScope.parse(request, RequestCodec.HEADER_BYTES);
+            // A client of 0.7.0 omits empty fields, so only a stored command gets the defaults.
+            Command<S, ?> command = (Command<S, ?>) commands.read(json, call.isScheduled ? fit.ofCommand(json) : null);
+            WorkingCopy<S> copy = new WorkingCopy<>(state, initial, call, fit.ofState(), true);
             Context context = new Context(copy, call.data, nowMillis, random);
             byte[] result = commands.writeResult(command, command.applyTo(copy.state, context));
             List<TableSet.Change> changes = copy.changes(true);
             changes.addAll(context.timerChanges);
+            changes.addAll(release.scheduling(fit, context.scheduled));
             return new CommandEffect(RequestCodec.framed(ObjectReplies.RESULT, result), changes, context.emitted);
         } catch (UnstorableException e) {
             return CommandEffect.rejected(e.getMessage());
@@ -166,8 +206,8 @@ final class ObjectModel<S> {
         }
     }
 
-    private S copyOf(UserCall call) {
-        return new WorkingCopy<>(state, initial, call, false).state;
+    S copyOf(UserCall call) {
+        return new WorkingCopy<>(state, initial, call, release.forReading(call.data).ofState(), false).state;
     }
 
     /** Runs a query on a copy, which then belongs to the caller. */
@@ -203,10 +243,11 @@ final class ObjectModel<S> {
     EventPump.Receiver ofEvents(OutboxListener<Object> listener, BooleanSupplier permitted) {
         return new EventPump.Receiver() {
             @Override
-            public boolean receive(long id, byte[] event) throws Exception {
+            public boolean receive(long id, byte[] event, TableSet data) throws Exception {
                 boolean receives = permitted.getAsBoolean();
                 if (receives) {
-                    listener.onEvent(id, eventOf(event));
+                    JsonNode json = BindingScope.parse(event, 0);
+                    listener.onEvent(id, eventOf(json, release.forReading(data).ofEvent(json)));
                 }
                 return receives;
             }
@@ -219,8 +260,11 @@ final class ObjectModel<S> {
     }
 
     Object eventOf(byte[] bytes) {
-        return requireNonNull(
-                new BindingScope(BindingScope.Use.RESULT).readPart(events, BindingScope.parse(bytes, 0), ""));
+        return eventOf(BindingScope.parse(bytes, 0), null);
+    }
+
+    private Object eventOf(JsonNode json, @Nullable Defaults defaults) {
+        return requireNonNull(new BindingScope(BindingScope.Use.RESULT, defaults).readPart(events, json, ""));
     }
 
     /** Returns a listener that passes a copy of the state. */
@@ -256,6 +300,7 @@ final class ObjectModel<S> {
     private final class Context implements CommandContext {
         final List<byte[]> emitted = new ArrayList<>();
         final List<TableSet.Change> timerChanges = new ArrayList<>();
+        final Set<String> scheduled = new HashSet<>();
         private final WorkingCopy<S> copy;
         private final long nowMillis;
         private final Supplier<Random> generators;
@@ -285,7 +330,7 @@ final class ObjectModel<S> {
         @Override
         public synchronized void emit(Object event) {
             byte[] bytes = new BindingScope(BindingScope.Use.RESULT)
-                    .write(events, requireNonNull(event, "event"), null, "", BindingScope.MAX_MESSAGE_BYTES);
+                    .write(events, requireNonNull(event, "event"), "", BindingScope.MAX_MESSAGE_BYTES);
             Object unused = eventOf(bytes); // An unreadable event would block all later ones.
             copy.charge(RowMap.costOf("", bytes));
             emitted.add(bytes);
@@ -298,12 +343,13 @@ final class ObjectModel<S> {
                         + name.length() + " characters. Use a time before the year 10000, and at most "
                         + MAX_TIMER_NAME_CHARS + " characters");
             }
-            byte[] request = framed(OutcomeMachine.COMMAND, commands.write(requireNonNull(command, "command")));
-            Object unused = commands.read(request, RequestCodec.HEADER_BYTES);
+            byte[] json = commands.write(requireNonNull(command, "command"));
+            Object unused = commands.read(json, 0);
+            scheduled.add(Binding.OfChoice.nameIn(json));
             // Rounds up, so that the command never sees an earlier time.
             long dueMillis =
                     time.isBefore(now()) ? nowMillis : time.plusNanos(999_999).toEpochMilli();
-            change(TimerRows.schedule(timers, name, dueMillis, dueMillis, request));
+            change(TimerRows.schedule(timers, name, dueMillis, dueMillis, framed(OutcomeMachine.COMMAND, json)));
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.jangada.objects;
 
+import java.util.LinkedHashMap;
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.FolderBackups;
 import io.jangada.Jangada;
 import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
@@ -21,10 +23,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
@@ -143,7 +143,7 @@ public final class Replicated<S> implements AutoCloseable {
         private Consumer<RemoteServer.Builder<?>> serverSettings = server -> {};
         private BooleanSupplier delivers = () -> true;
         private SessionOptions options = ObjectMember.OPTIONS;
-        private final Set<String> discarded = new HashSet<>();
+        private final ObjectModel.Evolution evolution = new ObjectModel.Evolution(new LinkedHashMap<>(), new LinkedHashMap<>());
         private final List<Function<ObjectModel<S>, Consumer<ChangeFeed.Difference>>> changes =
                 new ArrayList<>();
         private TransactionRunner.Bounds bounds = TransactionRunner.Bounds.DEFAULT;
@@ -230,11 +230,37 @@ public final class Replicated<S> implements AutoCloseable {
         }
 
         /**
-         * Drops the stored values of removed fields, such as {@code "Order.note"}, whenever a command changes their
-         * row. By default they are kept for a rollback.
+         * Sets the value that old objects have in a new field, such as {@code "User.active"}. A field needs this if no
+         * constructor without parameters gives it a constant value, as in a record.
          */
+        public Builder<S> added(String field, @Nullable Object value) {
+            evolution.added().put(requireNonNull(field, "field"), value);
+            return this;
+        }
+
+        /**
+         * Adds a migration, for each change of stored classes that is no addition. The leader runs it once, completely
+         * or not at all, after it has written a backup. Earlier releases then refuse the data. Keep the call in all
+         * later releases, and add new ones after it.
+         *
+         * @param name identifies it in the data
+         */
+        public Builder<S> migration(String name, Consumer<Migration> steps) {
+            Migration migration = new Migration();
+            steps.accept(migration);
+            if (evolution.migrations().putIfAbsent(requireNonNull(name, "name"), migration) != null) {
+                throw new IllegalArgumentException("The builder has the migration \"" + name + "\" twice. Rename the new one");
+            }
+            return this;
+        }
+
+        /** Adds a {@link #migration} for each of these fields, such as {@code "Order.note"}, that drops it. */
         public Builder<S> discardFields(String... names) {
-            discarded.addAll(List.of(names));
+            for (String name : names) {
+                if (!evolution.migrations().containsKey("drop " + name)) {
+                    migration("drop " + name, steps -> steps.drop(name));
+                }
+            }
             return this;
         }
 
@@ -295,7 +321,8 @@ public final class Replicated<S> implements AutoCloseable {
         /**
          * Starts a member, as {@link Jangada#start} does.
          *
-         * @throws IllegalArgumentException if a class cannot be stored. The message has the path of the field
+         * @throws IllegalArgumentException if a class cannot be stored, or does not fit the data. The message has the
+         *     field, and the line to add
          */
         public Replicated<S> start() throws IOException {
             RunningObject<S> running = startMember();
@@ -334,11 +361,11 @@ public final class Replicated<S> implements AutoCloseable {
             ExecutorService threads = Surroundings.newThreads();
             var node = startNode(machine, machine.mode);
             Surroundings surroundings = GuardedTasks.around(Surroundings.on(threads), node, machine);
-            return new RunningObject<>(new ObjectMember<>(node, machine, setup, surroundings), threads);
+            return new RunningObject<>(new ObjectMember<>(node, machine, setup, surroundings, (FolderBackups) node), threads);
         }
 
         ObjectMember.Setup<S> setup() {
-            ObjectModel<S> model = new ObjectModel<>(initialState, commands, queries, events, discarded);
+            ObjectModel<S> model = new ObjectModel<>(initialState, commands, queries, events, evolution);
             return new ObjectMember.Setup<>(
                     model,
                     model.ofEvents(listeners, delivers),

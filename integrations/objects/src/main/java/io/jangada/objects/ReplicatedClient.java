@@ -14,7 +14,6 @@ import io.jangada.session.ResultCodec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -105,7 +104,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
     }
 
     private static RequestBindings bind(Class<?> request, Class<?> contract) {
-        Bindings bindings = ObjectModel.newBindings(Set.of());
+        Bindings bindings = ObjectModel.newBindings();
         RequestBindings codec = new RequestBindings(bindings, contract, List.of(request), null);
         bindings.requireNoProblems();
         return codec;

@@ -1,5 +1,11 @@
 package io.jangada.objects;
 
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.SnapshotMeta;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.remote.RemoteServer;
 import io.jangada.session.ResultCodec;
@@ -19,17 +25,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Owns the threads, the client port and the shutdown hook of a member, and closes them in order. Thread-safe. */
+/** Owns the threads and the client port of a member, and closes them in order. Thread-safe. */
 final class RunningObject<S> {
     private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
     private static final int MIN_CALLBACK_THREADS = 4;
     private static final int LISTENER_WAIT_SECONDS = 3;
     private static final int SNAPSHOT_WAIT_SECONDS = 15;
+    private static final long POLL_NANOS = 1_000_000;
 
     final ObjectMember<S> member;
     private final ExecutorService threads;
     private final ForkJoinPool callbacks;
-    private final Thread atExit = new Thread(this::takeLastSnapshot, "jangada-last-snapshot");
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable RemoteServer server;
 
@@ -48,17 +54,36 @@ final class RunningObject<S> {
     /** Starts the member, and accepts clients unless the address is null. A failure closes everything. */
     void start(@Nullable String clientAddress, Consumer<RemoteServer.Builder<?>> serverSettings) throws IOException {
         try {
+            member.start(awaitOwnData());
             if (clientAddress != null) {
                 RemoteServer.Builder<?> builder = RemoteServer.builder(member.nodeForClients(), ResultCodec.BYTES);
                 serverSettings.accept(builder);
                 server = builder.queries(member::query).start(clientAddress);
             }
-            member.start();
-            Runtime.getRuntime().addShutdownHook(atExit);
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    /** Waits until the node has applied the data that it can without other members. Returns whether that is all. */
+    private boolean awaitOwnData() {
+        RaftNode<?> node = member.node();
+        RaftStatus raft = node.status().raft();
+        if (raft.lastIndex() > 0
+                && List.copyOf(raft.currentMembership().voters()).equals(List.of(raft.self()))
+                && node.readBarrier().handle((index, failure) -> failure == null).join()) {
+            return true;
+        }
+        long index = node.newestSnapshot().map(SnapshotMeta::index).orElse(0L);
+        // A node whose snapshot is damaged waits for one from the leader.
+        while (node.status().health() == NodeStatus.Health.RUNNING
+                && node.status().appliedIndex() < index
+                && node.status().raft().damage().isNone()
+                && node.newestSnapshot().filter(newest -> newest.index() == index).isPresent()) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return false;
     }
 
     void complete(Runnable task) {
@@ -75,12 +100,7 @@ final class RunningObject<S> {
             Optional.ofNullable(server).ifPresent(RemoteServer::close);
             await("removing the delivered events", member.stopDelivery(), LISTENER_WAIT_SECONDS);
             member.closeSessions();
-            takeLastSnapshot();
-            try {
-                Runtime.getRuntime().removeShutdownHook(atExit);
-            } catch (IllegalStateException e) {
-                // The JVM is already ending.
-            }
+            await("a snapshot", member.snapshotOfSchema(), SNAPSHOT_WAIT_SECONDS);
         }
         try {
             member.node().close();
@@ -88,12 +108,6 @@ final class RunningObject<S> {
             member.nodeClosed();
             threads.shutdownNow();
             callbacks.shutdown();
-        }
-    }
-
-    private void takeLastSnapshot() {
-        if (member.needsSnapshot() && member.node().status().failure() == null) {
-            await("a snapshot", member.node().takeSnapshot(), SNAPSHOT_WAIT_SECONDS);
         }
     }
 

@@ -47,11 +47,10 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the row
  */
 public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
-    private static final int MAX_KEY_CHARS = 4_096;
     private static final ClassValue<TableKey> KEYS = new ClassValue<>() {
         @Override
         protected TableKey computeValue(Class<?> type) {
-            return ObjectModel.newBindings(Set.of()).keyOf(type);
+            return ObjectModel.newBindings().keyOf(type);
         }
     };
 
@@ -161,9 +160,9 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
     @Override
     public @Nullable V put(K key, V value) {
         String stored = stored(key);
-        if (stored.length() > MAX_KEY_CHARS) {
+        if (stored.length() > TableKey.MAX_CHARS) {
             throw new IllegalArgumentException(
-                    "Cannot store a key of " + stored.length() + " characters. Use at most " + MAX_KEY_CHARS);
+                    "Cannot store a key of " + stored.length() + " characters. Use at most " + TableKey.MAX_CHARS);
         } else if (!covers(stored)) {
             throw new IllegalArgumentException("The key " + key + " is outside this view. Put it into the whole table");
         }

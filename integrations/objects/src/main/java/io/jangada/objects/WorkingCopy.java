@@ -1,5 +1,6 @@
 package io.jangada.objects;
 
+import io.jangada.objects.json.Defaults;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,7 +14,6 @@ import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.UserCall;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -21,26 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The private copy of the state for one command or query. It decodes the rows that the threads of the call use. */
 final class WorkingCopy<S> {
-    private static final int MAX_ROW_BYTES = 1 << 20;
     private static final long MAX_CHANGED_BYTES = 16 << 20;
 
     /** Objects need about four times the memory of their JSON. */
     private static final long MAX_USED_BYTES =
             Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    /** Beyond this size, a command stores no row that it has only read in the form of another release. */
-    private static final long MAX_CONVERTED_BYTES = 64 << 10;
-
-    /** The table whose only row has the fields of the state. */
-    private static final String ROOT = "state";
-
     final S state;
     private final Bindings.OfState bindings;
     private final UserCall call;
     private final boolean writes;
-    private final BindingScope scope = new BindingScope(BindingScope.Use.ROW);
+    private final BindingScope scope;
+    private final @Nullable Defaults defaults;
     private final List<Attached> tables = new ArrayList<>();
-    private final @Nullable JsonNode storedRoot;
     private long usedBytes;
     private long changedBytes;
 
@@ -48,12 +41,14 @@ final class WorkingCopy<S> {
      * @param initial the state if the data has none. Its rows are added to each table that the data does not know
      * @param writes whether the changes will be stored
      */
-    WorkingCopy(Bindings.OfState bindings, Supplier<? extends S> initial, UserCall call, boolean writes) {
+    WorkingCopy(Bindings.OfState bindings, Supplier<? extends S> initial, UserCall call, @Nullable Defaults defaults, boolean writes) {
         this.bindings = bindings;
         this.call = call;
         this.writes = writes;
-        byte[] root = call.data.table(ROOT).rows().get("");
-        this.storedRoot = root == null ? null : BindingScope.parse(root, 0);
+        this.defaults = defaults;
+        this.scope = new BindingScope(BindingScope.Use.ROW, defaults);
+        byte[] root = call.data.table(TableSet.ROOT).rows().get("");
+        JsonNode storedRoot = root == null ? null : BindingScope.parse(root, 0);
         this.state = storedRoot == null
                 ? initial.get()
                 : (S) requireNonNull(scope.readPart(bindings.root(), storedRoot, "the state"));
@@ -96,14 +91,12 @@ final class WorkingCopy<S> {
             for (Map.Entry<String, Map.Entry<Object, Object>> row : List.copyOf(rows.touched.entrySet())) {
                 String path =
                         table.binding.field.getName() + "[" + row.getValue().getKey() + "]";
-                byte[] bytes = scope.write(
-                        table.binding.rows,
-                        row.getValue().getValue(),
-                        rows.removed.contains(row.getKey()) ? null : table.extended.get(row.getKey()),
-                        path,
-                        MAX_ROW_BYTES);
+                byte[] bytes = scope.write(table.binding.rows, row.getValue().getValue(), path, BindingScope.MAX_ROW_BYTES);
                 TableSet.Change change = new TableSet.Change(nameOf(table.binding), row.getKey(), bytes);
-                if (changedBytes < MAX_CONVERTED_BYTES || !table.isOnlyConverted(row.getKey(), bytes)) {
+                if (rows.written.contains(row.getKey())) {
+                    Object unused = table.keyOf(row.getKey()); // Fails if the stored key would find another row.
+                    addIfChanged(changes, change, table.binding.rows, path);
+                } else if (!table.isOnlyConverted(row.getKey(), bytes)) {
                     addIfChanged(changes, change, table.binding.rows, path);
                 }
                 if (limited && changedBytes > MAX_CHANGED_BYTES) {
@@ -112,8 +105,8 @@ final class WorkingCopy<S> {
                 }
             }
         }
-        byte[] root = scope.write(bindings.root(), state, storedRoot, "the state", MAX_ROW_BYTES);
-        addIfChanged(changes, new TableSet.Change(ROOT, "", root), bindings.root(), "the state");
+        byte[] root = scope.write(bindings.root(), state, "the state", BindingScope.MAX_ROW_BYTES);
+        addIfChanged(changes, new TableSet.Change(TableSet.ROOT, "", root), bindings.root(), "the state");
         scope.requireNothingLost();
         return changes;
     }
@@ -134,9 +127,6 @@ final class WorkingCopy<S> {
         final Table<?, ?> table;
         final RowMap stored;
 
-        /** The JSON of the rows that have unknown fields. */
-        final Map<String, JsonNode> extended = new HashMap<>();
-
         Attached(Binding.OfTable binding, @Nullable JsonNode signature) {
             this.binding = binding;
             this.table = (Table<?, ?>) requireNonNull(binding.in(state));
@@ -145,7 +135,7 @@ final class WorkingCopy<S> {
                     && !stored.rows().isEmpty()
                     && !signature.asText().equals(binding.keys.signature())) {
                 throw new UnstorableException("The data has " + binding.name + " as a " + signature.asText()
-                        + ", but this release as a " + binding.keys.signature() + ". Use a new name for other keys");
+                        + ", but this release as a " + binding.keys.signature() + ". Use the release that wrote it");
             }
             table.rows.attach(stored, this, signature == null && stored.rows().isEmpty());
         }
@@ -156,13 +146,9 @@ final class WorkingCopy<S> {
             if (before == null || Arrays.equals(before, bytes)) {
                 return false;
             }
-            BindingScope fresh = new BindingScope(BindingScope.Use.ROW);
-            try {
-                Object row = fresh.readPart(binding.rows, BindingScope.parse(before, 0), "");
-                return Arrays.equals(bytes, fresh.write(binding.rows, row, null, "", MAX_ROW_BYTES));
-            } catch (UnstorableException e) {
-                return false; // The command has replaced a row that this release cannot read.
-            }
+            BindingScope fresh = new BindingScope(BindingScope.Use.ROW, defaults);
+            Object row = fresh.readPart(binding.rows, BindingScope.parse(before, 0), "");
+            return Arrays.equals(bytes, fresh.write(binding.rows, row, "", BindingScope.MAX_ROW_BYTES));
         }
 
         @Override
@@ -173,14 +159,9 @@ final class WorkingCopy<S> {
         @Override
         public Object rowOf(String key, byte[] bytes) {
             JsonNode json = BindingScope.parse(bytes, 0);
-            BindingScope reader = writes ? scope : new BindingScope(BindingScope.Use.RESULT);
+            BindingScope reader = writes ? scope : new BindingScope(BindingScope.Use.RESULT, defaults);
             synchronized (reader) {
-                int before = reader.objectsWithUnknownFields();
-                Object row = requireNonNull(reader.readPart(binding.rows, json, binding.field.getName() + "[]"));
-                if (reader.objectsWithUnknownFields() > before) {
-                    extended.put(key, json);
-                }
-                return row;
+                return requireNonNull(reader.readPart(binding.rows, json, binding.field.getName() + "[]"));
             }
         }
 

@@ -1,5 +1,6 @@
 package io.jangada.objects;
 
+import java.nio.file.Path;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
@@ -21,9 +22,9 @@ public final class SimulatedReplica<S> {
             Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
             Surroundings surroundings) {
         OutcomeMachine machine = new OutcomeMachine();
-        member = new ObjectMember<>(startNode.apply(machine), machine, builder.setup(), surroundings);
+        member = new ObjectMember<>(startNode.apply(machine), machine, builder.setup(), surroundings, () -> Path.of("simulated"));
         callbacks = surroundings.threads();
-        member.start();
+        member.start(false);
     }
 
     public RaftNode<?> node() {

@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.MemberReports;
 import io.jangada.api.GroupId;
 import io.jangada.api.Leadership;
 import io.jangada.api.MetricsListener;
@@ -75,7 +76,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-public final class LocalNode<R extends @Nullable Object> implements CommandIntake<R> {
+public final class LocalNode<R extends @Nullable Object> implements CommandIntake<R>, MemberReports {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
     /** The interfaces to the disk, the network and the clock. The node closes none of them. */
@@ -382,12 +383,12 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
                 Long.MAX_VALUE, writer::read, (future, turn) -> origins.get().request(origin, future, turn));
     }
 
-    /** Sets the source of the reports that other members collect. It runs on a callback thread, and must not block. */
+    @Override
     public void reportWith(Supplier<byte[]> source) {
         reportSource.set(source);
     }
 
-    /** Returns a report that each other member has made after this call. Omits those that are silent for the limit. */
+    @Override
     public CompletableFuture<Map<NodeId, byte[]>> collectReports(Duration limit) {
         long deadlineNanos = deadlineNanos(requirePositive(limit));
         RequestFuture<Map<NodeId, byte[]>> future = writer.operationFuture();

@@ -2,6 +2,10 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -23,10 +27,12 @@ public abstract class Binding {
         this.type = type;
     }
 
-    /** @param previous the stored value at the same position, or null */
-    abstract void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException;
+    abstract void write(Object value, BindingScope out) throws IOException;
 
     abstract Object read(JsonNode json, BindingScope in) throws IOException;
+
+    /** Returns this type as the schema has it, and adds its classes to the description. */
+    abstract JsonNode describe(Description schema);
 
     /** Returns the value of a field that the JSON lacks. */
     @Nullable
@@ -37,7 +43,7 @@ public abstract class Binding {
     final void require(boolean fits) {
         if (!fits) {
             throw new UnstorableException("the stored value does not fit the type " + type.getSimpleName()
-                    + ". Use the release that wrote it, and give a field with another type a new name");
+                    + ". Use the release that wrote it, or a migration");
         }
     }
 
@@ -57,7 +63,7 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) throws IOException {
             if (!shape.boxed.isInstance(value)) {
                 throw new UnstorableException("it holds a " + value.getClass().getName() + ". Store a " + shape.type.getSimpleName());
             } else if (value instanceof Long || value instanceof Integer) {
@@ -73,13 +79,14 @@ public abstract class Binding {
 
         @Override
         Object read(JsonNode json, BindingScope in) {
-            require(shape.boxed == Boolean.class ? json.isBoolean() : json.isValueNode());
             String text = json.asText();
             if (!Number.class.isAssignableFrom(shape.boxed)) {
+                require(shape.boxed == Boolean.class ? json.isBoolean() : json.isTextual());
                 require(shape.boxed != Character.class || text.length() == 1);
                 return shape.parse(text);
             }
-            boolean binary = text.contains("0x") || text.endsWith("NaN") || text.endsWith("Infinity");
+            boolean binary = isDouble(text);
+            require(json.isValueNode() && !(binary && shape.boxed == BigDecimal.class));
             if (shape.boxed != Double.class && shape.boxed != Float.class) {
                 return shape.parse(binary ? new BigDecimal(Double.parseDouble(text)).toPlainString() : text);
             }
@@ -89,6 +96,15 @@ public abstract class Binding {
                             ? Double.compare(value.doubleValue(), Double.parseDouble(text)) == 0
                             : new BigDecimal(value.doubleValue()).compareTo(new BigDecimal(text)) == 0);
             return value;
+        }
+
+        static boolean isDouble(String text) {
+            return text.contains("0x") || text.endsWith("NaN") || text.endsWith("Infinity");
+        }
+
+        @Override
+        JsonNode describe(Description schema) {
+            return TextNode.valueOf(type.getName());
         }
 
         @Override
@@ -101,10 +117,12 @@ public abstract class Binding {
     /** An enum, stored by the names of its values. */
     static final class OfEnum extends Binding {
         final Map<Object, String> names = new HashMap<>();
-        private final Map<String, Object> values = new HashMap<>();
+        private final Map<String, Object> values = new TreeMap<>();
+        private final String label;
 
         OfEnum(Class<?> type, Bindings bindings) {
             super(type);
+            this.label = bindings.nameOf(type);
             for (Object value : type.getEnumConstants()) {
                 try {
                     String name = bindings.nameOf(type.getDeclaredField(((Enum<?>) value).name()));
@@ -120,13 +138,18 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) throws IOException {
             out.json().writeString(requireNonNull(names.get(value)));
         }
 
         @Override
         Object read(JsonNode json, BindingScope in) {
             return valueOf(json.asText());
+        }
+
+        @Override
+        JsonNode describe(Description schema) {
+            return schema.add(type, label, "enum", members -> values.keySet().forEach(name -> members.put(name, "")));
         }
 
         Object valueOf(String name) {
@@ -148,7 +171,7 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) throws IOException {
             if (Array.getLength(value) > 0) {
                 out.claim(value);
             }
@@ -158,7 +181,7 @@ public abstract class Binding {
             }
             out.json().writeStartArray();
             for (int i = 0; i < Array.getLength(value); i++) {
-                out.writePart(element, Array.get(value, i), null, "[]");
+                out.writePart(element, Array.get(value, i), "[]");
             }
             out.json().writeEndArray();
         }
@@ -175,12 +198,17 @@ public abstract class Binding {
             }
             return array;
         }
+
+        @Override
+        JsonNode describe(Description schema) {
+            return schema.container("Array", List.of(element));
+        }
     }
 
     /** One of a fixed set of classes, stored as {@code ["Name", value]}: a sealed type, or registered classes. */
     public static final class OfChoice extends Binding {
         private final Map<Class<?>, String> names = new HashMap<>();
-        private final Map<String, Binding> options = new HashMap<>();
+        private final Map<String, Binding> options = new TreeMap<>();
         private final String kind;
 
         OfChoice(String kind, Class<?> type) {
@@ -217,7 +245,7 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) throws IOException {
             String name = names.get(Bindings.classOf(value));
             if (name == null) {
                 throw new UnstorableException(
@@ -226,7 +254,7 @@ public abstract class Binding {
             out.json().writeStartArray();
             out.json().writeString(name);
             out.writePart(
-                    requireNonNull(options.get(name)), value, previous == null ? null : previous.get(1), step(name));
+                    requireNonNull(options.get(name)), value, step(name));
             out.json().writeEndArray();
         }
 
@@ -241,6 +269,23 @@ public abstract class Binding {
             return requireNonNull(in.readPart(option, json.get(1), step(name)));
         }
 
+        @Override
+        JsonNode describe(Description schema) {
+            return schema.add(
+                    this, "one of", "choice", all -> options.forEach((name, each) -> all.set(name, each.describe(schema))));
+        }
+
+        /** Returns a choice for each single class. */
+        public List<Binding> alone() {
+            List<Binding> all = new ArrayList<>();
+            options.forEach((name, option) -> {
+                OfChoice one = new OfChoice(kind, type);
+                one.add(name, option);
+                all.add(one);
+            });
+            return all;
+        }
+
         private String step(String option) {
             return type == Object.class ? option : "(" + option + ")";
         }
@@ -253,8 +298,8 @@ public abstract class Binding {
         public final TableKey keys;
         public final Binding rows;
 
-        /** Reads a key of the deprecated mode. */
-        final Binding keysAsJson;
+        /** Reads a key from JSON, in a migration. */
+        public final Binding keysAsJson;
 
         OfTable(String name, Field field, TableKey keys, Binding keysAsJson, Binding rows) {
             super(field.getType());
@@ -271,7 +316,7 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) throws IOException {
             out.json().writeString(keys.signature());
         }
 
@@ -279,6 +324,11 @@ public abstract class Binding {
         Object read(JsonNode json, BindingScope in) {
             require(json.isTextual() && json.asText().startsWith(TableKey.SIGNATURE_START));
             return json;
+        }
+
+        @Override
+        JsonNode describe(Description schema) {
+            return schema.container("Table", List.of(keysAsJson, rows));
         }
     }
 }

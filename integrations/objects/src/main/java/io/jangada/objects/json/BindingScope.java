@@ -2,6 +2,7 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -25,14 +26,17 @@ public final class BindingScope {
     /** The largest command, query, result or event. */
     public static final int MAX_MESSAGE_BYTES = 16 << 20;
 
+    /** The largest row, and the largest size of the other fields of the state. */
+    public static final int MAX_ROW_BYTES = 1 << 20;
+
     static final JsonFactory JSON = newFactory();
-    static final ObjectMapper TREES = new ObjectMapper(JSON);
+    public static final ObjectMapper TREES = new ObjectMapper(JSON);
 
     private static final int MAX_DEPTH = 100;
 
     /** The rules for values. */
     public enum Use {
-        /** Keeps unknown fields. An absent field has the value of its initializer. */
+        /** Keeps unknown fields. */
         ROW,
         /** Refuses unknown fields unless they are empty. An absent field is empty. */
         COMMAND,
@@ -40,8 +44,8 @@ public final class BindingScope {
         RESULT,
         /** Reads a row that was just written, as {@link #RESULT} does, and refuses a copy in another order. */
         CHECK,
-        /** Reads a state of the deprecated mode. Refuses unknown fields unless they are empty, and shared objects. */
-        CONVERSION
+        /** Refuses all unknown fields. Its errors name the step of a migration that solves them. */
+        MIGRATION
     }
 
     /** The fields of one stored object that its class lacks. */
@@ -49,7 +53,6 @@ public final class BindingScope {
         final FieldsBinding owner;
         final Map<String, JsonNode> fields;
         boolean written;
-        boolean inherited;
 
         Unknown(FieldsBinding owner, Map<String, JsonNode> fields) {
             this.owner = owner;
@@ -58,22 +61,40 @@ public final class BindingScope {
     }
 
     final Use use;
+    private final @Nullable Defaults defaults;
     private final IdentityHashMap<Object, Object> claimed = new IdentityHashMap<>(4);
-
-    /** Has each entry twice: under the object, and under its JSON. */
     private final IdentityHashMap<Object, Unknown> unknown = new IdentityHashMap<>(2);
-
     private final List<Unknown> unknownInOrder = new ArrayList<>();
 
     /** The objects that were read, to distinguish them from new ones. */
     private final IdentityHashMap<Object, Object> loaded = new IdentityHashMap<>(4);
 
-    private final Set<FieldsBinding> created = new HashSet<>();
+    private final Set<Class<?>> created = new HashSet<>();
     private @Nullable JsonGenerator json;
     private int depth;
 
+    /** Creates a scope in which an absent field has the value of its initializer, or is empty. */
     public BindingScope(Use use) {
+        this(use, null);
+    }
+
+    /** Creates a scope in which an absent field has its default. Reading fails if it has none. */
+    public BindingScope(Use use, @Nullable Defaults defaults) {
         this.use = use;
+        this.defaults = defaults;
+    }
+
+    /** Returns the stored value of a field, or its default. Returns null only in a scope without defaults. */
+    @Nullable
+    JsonNode fieldOf(FieldsBinding owner, JsonNode object, String field) {
+        JsonNode value = object.get(field);
+        if (value == null && defaults != null) {
+            value = defaults.of(owner).get(field);
+            if (value == null) {
+                throw UnstorableException.advising(Advice.noDefault(owner.name + "." + field));
+            }
+        }
+        return value;
     }
 
     /** Returns a factory without a limit for strings, which Jackson 2.23 also applies to the Base64 of a byte array. */
@@ -102,14 +123,9 @@ public final class BindingScope {
         }
     }
 
-    /**
-     * Returns the bytes of a value.
-     *
-     * @param previous the JSON that this scope has read at the same position, or null
-     * @param path the start of the path in errors
-     */
+    /** Returns the bytes of a value. The path is for errors. */
     public byte[] write(
-            Binding binding, @Nullable Object value, @Nullable JsonNode previous, String path, int maxBytes) {
+            Binding binding, @Nullable Object value, String path, int maxBytes) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] part, int offset, int length) {
@@ -122,7 +138,7 @@ public final class BindingScope {
         };
         try (JsonGenerator generator = JSON.createGenerator(bytes)) {
             json = generator;
-            writePart(binding, value, previous, "");
+            writePart(binding, value, "");
         } catch (UnstorableException e) {
             throw e.in(path);
         } catch (IOException e) {
@@ -136,8 +152,9 @@ public final class BindingScope {
         try {
             if (++depth > MAX_DEPTH) {
                 throw tooDeep();
+            } else if (value instanceof POJONode migrated && !(binding instanceof Binding.OfTable)) {
+                return migrated.getPojo();
             }
-            requireNoReference(binding, value);
             binding.require(!value.isNull() || !binding.type.isPrimitive());
             return value.isNull() ? null : binding.read(value, this);
         } catch (UnstorableException e) {
@@ -150,14 +167,7 @@ public final class BindingScope {
         }
     }
 
-    /** Fails at the number with which the deprecated mode refers to an earlier mutable object. */
-    void requireNoReference(Binding binding, JsonNode value) {
-        if (use == Use.CONVERSION && value.isInt() && !(binding instanceof Binding.OfScalar)) {
-            throw FormatOneState.shared();
-        }
-    }
-
-    void writePart(Binding binding, @Nullable Object value, @Nullable JsonNode previous, String step)
+    void writePart(Binding binding, @Nullable Object value, String step)
             throws IOException {
         try {
             if (++depth > MAX_DEPTH) {
@@ -165,7 +175,7 @@ public final class BindingScope {
             } else if (value == null) {
                 json().writeNull();
             } else {
-                binding.write(value, previous, this);
+                binding.write(value, this);
             }
         } catch (UnstorableException e) {
             throw e.in(step);
@@ -189,55 +199,39 @@ public final class BindingScope {
         }
     }
 
-    /** Returns the number of objects that were read with unknown fields. */
-    public int objectsWithUnknownFields() {
-        return unknownInOrder.size();
-    }
-
-    void loaded(FieldsBinding owner, Object value, JsonNode source, Map<String, JsonNode> unknownFields) {
+    void loaded(FieldsBinding owner, Object value, Map<String, JsonNode> unknownFields) {
         if (use == Use.ROW) {
             loaded.put(value, value);
             if (!unknownFields.isEmpty()) {
                 Unknown kept = new Unknown(owner, unknownFields);
                 unknown.put(value, kept);
-                unknown.put(source, kept);
                 unknownInOrder.add(kept);
             }
         }
     }
 
-    /** Writes the unknown fields of an object. A new object inherits those of the object that it replaces. */
-    void writeUnknown(FieldsBinding owner, Object value, @Nullable JsonNode previous) throws IOException {
-        if (unknown.isEmpty()) {
-            return;
-        }
-        boolean isNew = !loaded.containsKey(value);
-        Unknown kept = unknown.get(isNew ? previous : value);
-        if (kept != null && kept.owner == owner) {
-            kept.written |= !isNew;
-            kept.inherited |= isNew;
+    /** Writes the unknown fields with which this very object was read. */
+    void writeUnknown(FieldsBinding owner, Object value) throws IOException {
+        Unknown kept = unknown.get(value);
+        if (kept != null) {
+            kept.written = true;
             for (Map.Entry<String, JsonNode> field : kept.fields.entrySet()) {
                 json().writeFieldName(field.getKey());
                 TREES.writeTree(json(), field.getValue());
             }
-        } else if (isNew) {
-            // The replacement of an object by another subtype is often a changed copy too.
-            created.add(kept == null ? owner : kept.owner);
-            created.add(owner);
+        } else if (!unknown.isEmpty() && !loaded.containsKey(value)) {
+            created.add(owner.family);
         }
     }
 
-    /**
-     * Fails if it is unclear whether a new object is the changed copy of one with unknown fields. Either the old object
-     * is gone and no new object got its fields, or a new object got them although the old one is still stored.
-     */
+    /** Fails if an object with an unknown value is gone, and a new object could be its changed copy. */
     public void requireNothingLost() {
         for (Unknown each : unknownInOrder) {
-            if (each.written ? each.inherited : !each.inherited && created.contains(each.owner)) {
+            if (!each.written && created.contains(each.owner.family)) {
                 each.fields.forEach((field, value) -> {
-                    if (!isEmpty(value) || each.owner.hasInitializers()) {
-                        throw each.owner.unknownField(
-                                field, "the command replaces an object, and would lose or repeat its field ");
+                    JsonNode usual = defaults == null ? null : defaults.of(each.owner).get(field);
+                    if (usual == null || !(usual.equals(value) || (usual.isArray() && isEmpty(usual) && isEmpty(value)))) {
+                        throw each.owner.unknownField(field, "the command replaces an object, and would lose its ");
                     }
                 });
             }

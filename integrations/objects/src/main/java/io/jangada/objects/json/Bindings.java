@@ -35,21 +35,16 @@ public final class Bindings {
 
     private final Function<AnnotatedElement, @Nullable String> storedNames;
     private final Class<?> tableClass;
-    private final Set<String> discarded;
     private final Set<String> problems = new LinkedHashSet<>();
 
     /** Includes unfinished bindings, so that a type can contain itself. */
     private final Map<String, Binding> known = new HashMap<>();
 
-    /**
-     * @param storedNames returns the name that replaces the one of a class or field, or null
-     * @param discarded the fields, such as {@code Order.note}, whose stored values are dropped
-     */
+    /** @param storedNames returns the name that replaces the one of a class or field, or null */
     public Bindings(
-            Function<AnnotatedElement, @Nullable String> storedNames, Class<?> tableClass, Set<String> discarded) {
+            Function<AnnotatedElement, @Nullable String> storedNames, Class<?> tableClass) {
         this.storedNames = storedNames;
         this.tableClass = tableClass;
-        this.discarded = discarded;
     }
 
     /** Returns the class of a value. That of an enum value with a body is its enum. */
@@ -123,6 +118,11 @@ public final class Bindings {
         return choice;
     }
 
+    /** Returns the binding of a class that has no type arguments. */
+    public Binding of(Class<?> type) {
+        return at(type.getSimpleName(), () -> declared(TYPES.constructType(type), type.getSimpleName()));
+    }
+
     /** Returns the binding of the last type argument with which a class implements an interface. */
     public Binding ofResult(Class<?> request, Class<?> contract) {
         String path = "the result of " + request.getSimpleName();
@@ -159,7 +159,7 @@ public final class Bindings {
         return Objects.requireNonNullElse(storedNames.apply(field), field.getName());
     }
 
-    private String nameOf(Class<?> type) {
+    String nameOf(Class<?> type) {
         return Objects.requireNonNullElse(storedNames.apply(type), type.getSimpleName());
     }
 
@@ -240,7 +240,7 @@ public final class Bindings {
         if (type.isAbstract()) {
             throw new UnstorableException(raw.getName() + " has unknown subtypes. Declare it sealed");
         }
-        return new FieldsBinding(nameOf(raw), raw, new ObjectFactory(raw, initial), discarded);
+        return new FieldsBinding(nameOf(raw), raw, new ObjectFactory(raw, initial));
     }
 
     private static void requireOwnClass(Class<?> type) {

@@ -1,5 +1,9 @@
 package io.jangada.objects.json;
 
+import com.fasterxml.jackson.databind.node.POJONode;
+import java.lang.reflect.Modifier;
+import java.util.PriorityQueue;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -76,6 +80,35 @@ final class ContainerBinding extends Binding {
                 && KINDS.contains(json.get(0).asText().replace(FROZEN, ""));
     }
 
+    @Override
+    JsonNode describe(Description schema) {
+        return schema.container(
+                Stream.of(Map.class, Set.class, Optional.class, Map.Entry.class)
+                        .filter(family -> family.isAssignableFrom(type))
+                        .map(Class::getSimpleName)
+                        .findFirst()
+                        .orElse("List"),
+                parts);
+    }
+
+    /** Fails unless a new instance of this class of collections behaves like the old one if it gets the same items. */
+    static void requireOnlyItems(Class<?> type) {
+        Class<?> base = type;
+        // An anonymous class refers to its owner, whose fields are stored.
+        while (!TRAITS.get(base).ordinary
+                && !base.getName().startsWith("java.")
+                && Stream.of(base.getDeclaredFields())
+                        .allMatch(field -> Modifier.isStatic(field.getModifiers())
+                                || field.getName().startsWith("this$"))) {
+            base = base.getSuperclass();
+        }
+        if (!TRAITS.get(base).ordinary && base != PriorityQueue.class) {
+            throw new UnstorableException("a copy of its " + type.getName() + " would get only the items. Use a plain"
+                    + " collection of java.util, which keeps the stored ones. Store a limit in a field beside it. A"
+                    + " Table must be a field of the state itself");
+        }
+    }
+
     /** Returns whether this is a collection or map that owns its items, and can be emptied and filled. */
     static boolean isRefillable(@Nullable Object value) {
         if (!(value instanceof Collection || value instanceof Map)) {
@@ -87,7 +120,7 @@ final class ContainerBinding extends Binding {
     }
 
     @Override
-    void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+    void write(Object value, BindingScope out) throws IOException {
         write(value, false, out);
     }
 
@@ -109,7 +142,7 @@ final class ContainerBinding extends Binding {
         out.json().writeString(prefix + kind.name());
         int position = 0;
         for (Object item : ContainerKind.itemsOf(value)) {
-            out.writePart(parts.get(position++ % parts.size()), item, null, "[]");
+            out.writePart(parts.get(position++ % parts.size()), item, "[]");
         }
         out.json().writeEndArray();
     }
@@ -219,7 +252,9 @@ final class ContainerBinding extends Binding {
     }
 
     private List<?> readItems(JsonNode json, BindingScope in) {
-        in.requireNoReference(this, json);
+        if (json instanceof POJONode migrated) {
+            return new ArrayList<>(ContainerKind.itemsOf(migrated.getPojo()));
+        }
         require(json.isArray() && !json.isEmpty() && (json.size() - 1) % parts.size() == 0);
         require(Map.class.isAssignableFrom(kindOf(json).type) == Map.class.isAssignableFrom(type));
         List<@Nullable Object> items = new ArrayList<>(json.size());

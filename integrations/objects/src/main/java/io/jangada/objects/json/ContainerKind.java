@@ -124,10 +124,15 @@ enum ContainerKind {
         return order != null && !order.equals(Comparator.naturalOrder());
     }
 
-    /** Returns the class of the comparator, {@code Comparable} for the natural order, or null if nothing sorts. */
+    /**
+     * Returns the class of the comparator, {@code Comparable} for the natural order, {@code LinkedHashMap} for access
+     * order, or null if nothing sorts.
+     */
     static @Nullable Class<?> sortingOf(Object value) {
         if (hasComparator(value)) {
             return Objects.requireNonNull(comparatorOf(value)).getClass();
+        } else if (value instanceof LinkedHashMap && hasAccessOrder(value)) {
+            return LinkedHashMap.class;
         }
         boolean sorts = value instanceof SortedMap || value instanceof SortedSet || value instanceof PriorityQueue;
         return sorts ? Comparable.class : null;
@@ -157,7 +162,7 @@ enum ContainerKind {
         Map<Object, Object> probe = (Map<Object, Object>) ((LinkedHashMap<?, ?>) map).clone();
         probe.clear();
         Stream.of(1, 2, 1).forEach(key -> probe.put(key, key));
-        return probe.keySet().iterator().next().equals(2);
+        return probe.size() == 2 && probe.keySet().iterator().next().equals(2);
     }
 
     static Collection<?> itemsOf(Object container) {

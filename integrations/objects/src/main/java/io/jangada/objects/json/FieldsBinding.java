@@ -2,6 +2,8 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -13,7 +15,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -37,22 +38,30 @@ final class FieldsBinding extends Binding {
             @Nullable Class<?> refilled,
             @Nullable Class<?> order) {}
 
+    final String name;
+
+    /** The highest sealed type above this class, or the class itself. */
+    final Class<?> family;
+
     private final Map<String, Part> parts = new TreeMap<>();
-    private final String name;
     private final ObjectFactory factory;
     private final boolean isRecord;
-
-    /** The names such as {@code Order.note} whose stored values are dropped. */
-    private final Set<String> discarded;
-
     private boolean mutable;
 
-    FieldsBinding(String name, Class<?> type, ObjectFactory factory, Set<String> discarded) {
+    FieldsBinding(String name, Class<?> type, ObjectFactory factory) {
         super(type);
         this.name = name;
         this.factory = factory;
         this.isRecord = type.isRecord();
-        this.discarded = discarded;
+        this.family = familyOf(type);
+    }
+
+    private static Class<?> familyOf(Class<?> type) {
+        return Stream.<Class<?>>concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                .filter(Class::isSealed)
+                .findFirst()
+                .<Class<?>>map(FieldsBinding::familyOf)
+                .orElse(type);
     }
 
     /** Adds a field. Those of a record come in the order of its constructor. */
@@ -65,6 +74,7 @@ final class FieldsBinding extends Binding {
             // A collection that two instances share belongs to a static field.
             if (initial != null && ContainerBinding.isRefillable(initial) && initial != get(field, factory.initial())) {
                 refilled = initial.getClass();
+                ContainerBinding.requireOnlyItems(refilled);
                 order = ContainerKind.sortingOf(initial);
             }
         }
@@ -92,18 +102,41 @@ final class FieldsBinding extends Binding {
         }
     }
 
-    /** Returns whether an absent field can get another value than an empty one. */
-    boolean hasInitializers() {
-        return factory.initializes;
+    @Override
+    JsonNode describe(Description schema) {
+        // The order of its components is a part of a key.
+        return schema.add(this, name, "class", members -> parts.values().stream()
+                .sorted(Comparator.comparingInt(Part::position))
+                .forEach(part -> members.set(part.name, part.binding.describe(schema))));
+    }
+
+    /** Returns the fields of a new instance, or none if no constructor without parameters sets them. */
+    ObjectNode initialValues() {
+        return factory.initializes ? (ObjectNode) jsonOf(this, factory.initial(), name) : BindingScope.TREES.createObjectNode();
+    }
+
+    /** Returns the JSON of a value for a field, or null if this class lacks the field. */
+    @Nullable
+    JsonNode jsonFor(String field, @Nullable Object value) {
+        Part part = parts.get(field);
+        if (part != null && value == null && part.binding.type.isPrimitive()) {
+            throw new UnstorableException(name + "." + field + " cannot be null. Pass a " + part.binding.type);
+        }
+        return part == null ? null : jsonOf(part.binding, value, name + "." + field);
+    }
+
+    private static JsonNode jsonOf(Binding binding, @Nullable Object value, String path) {
+        return BindingScope.parse(
+                new BindingScope(BindingScope.Use.ROW).write(binding, value, path, BindingScope.MAX_ROW_BYTES), 0);
     }
 
     UnstorableException unknownField(String field, String problem) {
-        return new UnstorableException(problem + name + "." + field + ", which this release does not know. Upgrade all"
-                + " members. If you have removed the field, pass its name to discardFields on the builder");
+        return new UnstorableException(
+                problem + name + "." + field + ", which this release does not know. Use the release that has it");
     }
 
     @Override
-    void write(Object value, @Nullable JsonNode previous, BindingScope out) throws IOException {
+    void write(Object value, BindingScope out) throws IOException {
         if (value.getClass() != type) {
             throw new UnstorableException("it holds a " + value.getClass().getName() + ", which would be restored as a "
                     + name + ". Declare " + type.getSimpleName() + " sealed, with its subclasses");
@@ -126,10 +159,10 @@ final class FieldsBinding extends Binding {
                     throw e.in(part.step);
                 }
             } else {
-                out.writePart(part.binding, content, previous == null ? null : previous.get(part.name), part.step);
+                out.writePart(part.binding, content, part.step);
             }
         }
-        out.writeUnknown(this, value, previous);
+        out.writeUnknown(this, value);
         out.json().writeEndObject();
     }
 
@@ -139,19 +172,34 @@ final class FieldsBinding extends Binding {
         Map<String, JsonNode> unknown = new LinkedHashMap<>();
         for (Iterator<String> fields = json.fieldNames(); fields.hasNext(); ) {
             String field = fields.next();
-            if (!parts.containsKey(field) && !discarded.contains(name + "." + field)) {
+            if (!parts.containsKey(field)) {
                 if (in.use == BindingScope.Use.COMMAND && !BindingScope.isEmpty(json.get(field))) {
                     throw unknownField(field, "it has a value in ");
-                } else if (in.use == BindingScope.Use.CONVERSION && !BindingScope.isEmpty(json.get(field))) {
-                    throw new UnstorableException("the backup has a value in " + name + "." + field + ", which these"
-                            + " classes lack. After a rename, add @StoredName. To drop it, pass it to discardFields");
+                } else if (in.use == BindingScope.Use.MIGRATION) {
+                    String other = parts.keySet().stream().filter(each -> !json.has(each)).findFirst().orElse(null);
+                    throw UnstorableException.advising(Advice.lacking(name + "." + field, other));
                 }
                 unknown.put(field, json.get(field));
             }
         }
         Object value = isRecord ? newRecord(json, in) : newObject(json, in);
-        in.loaded(this, value, json, unknown);
+        in.loaded(this, value, unknown);
         return value;
+    }
+
+    /** A table has no default. If the JSON lacks it, it has the rows that the constructor puts. */
+    private @Nullable JsonNode stored(Part part, JsonNode json, BindingScope in) {
+        return part.binding instanceof OfTable ? json.get(part.name) : in.fieldOf(this, json, part.name);
+    }
+
+    private @Nullable Object valueOf(Part part, @Nullable JsonNode stored, BindingScope in) {
+        try {
+            return stored == null ? part.binding.empty() : in.readPart(part.binding, stored, part.step);
+        } catch (UnstorableException e) {
+            throw in.use == BindingScope.Use.MIGRATION && stored != null && !stored.isPojo()
+                    ? e.orAdvise(Advice.convert(name + "." + part.name, stored))
+                    : e;
+        }
     }
 
     /**
@@ -163,14 +211,14 @@ final class FieldsBinding extends Binding {
         List<Runnable> views = new ArrayList<>();
         List<Object> refilledItems = new ArrayList<>();
         for (Part part : parts.values()) {
-            JsonNode stored = json.get(part.name);
+            JsonNode stored = stored(part, json, in);
             if (stored == null && factory.initializes && in.use != BindingScope.Use.COMMAND) {
                 continue;
             } else if (stored != null && !stored.isNull() && part.refilled != null) {
                 refills.add(part);
                 continue;
             }
-            Object value = stored == null ? part.binding.empty() : in.readPart(part.binding, stored, part.step);
+            Object value = valueOf(part, stored, in);
             Object initial = Modifier.isFinal(part.field.getModifiers()) ? get(part.field, object) : null;
             if (part.binding instanceof OfTable || (initial != null && isSame(part.binding, initial, value))) {
                 continue;
@@ -189,7 +237,8 @@ final class FieldsBinding extends Binding {
         for (Part part : refills) {
             try {
                 Object container = requireNonNull(get(part.field, object));
-                refilledItems.addAll(((ContainerBinding) part.binding).refill(container, json.get(part.name), in));
+                JsonNode stored = requireNonNull(stored(part, json, in));
+                refilledItems.addAll(((ContainerBinding) part.binding).refill(container, stored, in));
             } catch (UnstorableException e) {
                 throw e.in(part.step);
             }
@@ -214,12 +263,11 @@ final class FieldsBinding extends Binding {
         Object initial = factory.initializes ? factory.initial() : null;
         @Nullable Object[] components = new Object[parts.size()];
         for (Part part : parts.values()) {
-            JsonNode stored = json.get(part.name);
+            JsonNode stored = stored(part, json, in);
             if (initial != null && (stored == null || part.binding instanceof OfTable)) {
                 components[part.position] = get(part.field, initial);
             } else {
-                components[part.position] =
-                        stored == null ? part.binding.empty() : in.readPart(part.binding, stored, part.step);
+                components[part.position] = valueOf(part, stored, in);
             }
         }
         Object record = factory.create(components);

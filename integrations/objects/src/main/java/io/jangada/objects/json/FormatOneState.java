@@ -19,7 +19,7 @@ public final class FormatOneState {
 
     /** Returns a new state with the stored values. It holds the parsed JSON of only one row at a time. */
     public static Object read(Bindings.OfState state, byte[] json) {
-        BindingScope scope = new BindingScope(BindingScope.Use.CONVERSION);
+        BindingScope scope = new BindingScope(BindingScope.Use.ROW);
         String path = state.root().type.getSimpleName();
         Map<String, Binding.OfTable> tables = new HashMap<>();
         state.tables().forEach(table -> tables.put(table.name, table));

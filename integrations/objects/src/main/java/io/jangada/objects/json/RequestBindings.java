@@ -2,6 +2,7 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the commands or the queries, and their results, to JSON. Thread-safe. */
 public final class RequestBindings {
-    private final Binding.OfChoice requests;
+    public final Binding.OfChoice requests;
     private final Map<Class<?>, Binding> results = new ConcurrentHashMap<>();
 
     /**
@@ -37,13 +38,17 @@ public final class RequestBindings {
 
     /** Returns the JSON of a request. */
     public byte[] write(Object request) {
-        return new BindingScope(BindingScope.Use.COMMAND).write(requests, request, null, "", BindingScope.MAX_MESSAGE_BYTES);
+        return new BindingScope(BindingScope.Use.COMMAND).write(requests, request, "", BindingScope.MAX_MESSAGE_BYTES);
     }
 
-    /** Returns the request in the bytes from this offset. */
+    /** Returns the request in the bytes from this offset. An absent field is empty. */
     public Object read(byte[] bytes, int offset) {
-        Object request =
-                new BindingScope(BindingScope.Use.COMMAND).readPart(requests, BindingScope.parse(bytes, offset), "");
+        return read(BindingScope.parse(bytes, offset), null);
+    }
+
+    /** Returns a stored request. */
+    public Object read(JsonNode json, @Nullable Defaults defaults) {
+        Object request = new BindingScope(BindingScope.Use.COMMAND, defaults).readPart(requests, json, "");
         requests.require(request != null);
         return requireNonNull(request);
     }
@@ -51,7 +56,7 @@ public final class RequestBindings {
     /** Returns the JSON of the result of a request. Clients of 0.7.0 need its leading space. */
     public byte[] writeResult(Object request, @Nullable Object result) {
         byte[] json = new BindingScope(BindingScope.Use.RESULT)
-                .write(resultOf(request), result, null, "the result", BindingScope.MAX_MESSAGE_BYTES - 1);
+                .write(resultOf(request), result, "the result", BindingScope.MAX_MESSAGE_BYTES - 1);
         return ByteBuffer.allocate(1 + json.length).put((byte) ' ').put(json).array();
     }
 

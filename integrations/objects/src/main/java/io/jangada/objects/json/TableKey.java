@@ -2,6 +2,13 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.LinkedHashMap;
+import java.util.StringTokenizer;
+import java.util.stream.Stream;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.nio.CharBuffer;
@@ -28,6 +35,7 @@ import java.util.function.ToLongFunction;
  */
 public final class TableKey {
     static final String SIGNATURE_START = "Table of ";
+    public static final int MAX_CHARS = 4_096;
     private static final int MAX_RECORD_DEPTH = 8;
     private static final Map<Class<?>, TableKey> SIMPLE = new HashMap<>();
 
@@ -104,6 +112,13 @@ public final class TableKey {
     }
 
     private static TableKey ofRecord(Class<?> type, Bindings bindings, int depth) throws ReflectiveOperationException {
+        // Java makes the implicit method final. Kotlin generates an equivalent one that is not.
+        if (!Modifier.isFinal(type.getMethod("equals", Object.class).getModifiers())
+                && Stream.of(type.getAnnotations())
+                        .noneMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"))) {
+            throw new UnstorableException(type.getName() + " declares equals, but a Table compares the components of"
+                    + " its keys. Remove equals, and normalize the components in the constructor");
+        }
         ObjectFactory factory = new ObjectFactory(type, null);
         List<Field> fields = new ArrayList<>();
         List<TableKey> parts = new ArrayList<>();
@@ -143,10 +158,46 @@ public final class TableKey {
     /** Returns the key that has this stored form. */
     public Object decode(String stored) {
         try {
-            return reader.apply(CharBuffer.wrap(stored));
+            Object key = reader.apply(CharBuffer.wrap(stored));
+            if (key instanceof Record && !encode(key).equals(stored)) {
+                throw new UnstorableException("the constructor of " + key.getClass().getSimpleName()
+                        + " changes a stored key to " + key + ", so its row could not be found");
+            }
+            return key;
         } catch (ArithmeticException | NumberFormatException e) {
             throw new UnstorableException("a stored key is too large for its type. Use the release that wrote it", e);
         }
+    }
+
+    /** Returns a function that converts the stored keys with this signature to JSON. It needs no class of the user. */
+    public static Function<String, JsonNode> jsonReader(String signature) {
+        Function<CharBuffer, JsonNode> reader =
+                jsonReader(new StringTokenizer(signature.substring(SIGNATURE_START.length()), "(),:", true));
+        return stored -> reader.apply(CharBuffer.wrap(stored));
+    }
+
+    private static Function<CharBuffer, JsonNode> jsonReader(StringTokenizer tokens) {
+        String token = tokens.nextToken();
+        String form = token.isBlank() ? tokens.nextToken() : token.strip();
+        if (!form.equals("(")) {
+            TableKey simple = form.equals("integer")
+                    ? requireNonNull(SIMPLE.get(Long.class))
+                    : SIMPLE.values().stream().filter(each -> each.form.equals(form)).findAny().orElseThrow();
+            return simple.reader.andThen(key -> key instanceof Long || key instanceof Boolean
+                    ? BindingScope.TREES.valueToTree(key)
+                    : TextNode.valueOf(key.toString()));
+        }
+        Map<String, Function<CharBuffer, JsonNode>> parts = new LinkedHashMap<>();
+        for (String name = tokens.nextToken(); !name.equals(")"); name = tokens.nextToken()) {
+            if (!name.equals(",") && tokens.nextToken().equals(":")) {
+                parts.put(name.strip(), jsonReader(tokens));
+            }
+        }
+        return in -> {
+            ObjectNode object = BindingScope.TREES.createObjectNode();
+            parts.forEach((name, part) -> object.set(name, part.apply(in)));
+            return object;
+        };
     }
 
     private static void putLong(long value, StringBuilder out) {

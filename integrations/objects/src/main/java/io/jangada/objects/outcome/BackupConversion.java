@@ -49,7 +49,7 @@ public final class BackupConversion implements StateMachine<byte[]> {
             throws IOException {
         try {
             BackupConversion old = new BackupConversion();
-            LogPosition position = old.read(backup);
+            LogPosition position = restore(backup, new SessionStateMachine<>(old, ResultCodec.BYTES));
             old.events.values().forEach(eventReader);
             TableSet data = old.state.length == 0 ? TableSet.EMPTY : stateReader.apply(old.state);
             ObjectVersion first = ObjectVersion.initial(data, old.events, old.lastEventId + 1);
@@ -61,12 +61,13 @@ public final class BackupConversion implements StateMachine<byte[]> {
         }
     }
 
-    private LogPosition read(Path backup) throws IOException {
+    /** Restores a backup into a state machine, and returns its position. */
+    public static LogPosition restore(Path backup, StateMachine<?> target) throws IOException {
         SnapshotMeta meta;
         try (InputStream in = Files.newInputStream(backup)) {
             meta = PortableSnapshot.open(in).meta();
         }
-        new SessionStateMachine<>(this, ResultCodec.BYTES).restore(meta.index(), meta.term(), contentOf(backup));
+        target.restore(meta.index(), meta.term(), contentOf(backup));
         return new LogPosition(meta.index(), meta.term());
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.objects.outcome;
 
+import java.util.function.Predicate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,6 +52,7 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
 
     private final OutcomeMachine machine;
     private final Consumer<Difference> listener;
+    private final Predicate<TableSet> readable;
     private final Surroundings surroundings;
     private TableSet reported = TableSet.EMPTY;
 
@@ -62,9 +64,11 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
     private boolean comparesAll;
     private boolean working;
 
-    public ChangeFeed(OutcomeMachine machine, Consumer<Difference> listener, Surroundings surroundings) {
+    /** @param readable tests whether the listener can get some data. If that changes, call {@link #restored} */
+    public ChangeFeed(OutcomeMachine machine, Consumer<Difference> listener, Predicate<TableSet> readable, Surroundings surroundings) {
         this.machine = machine;
         this.listener = listener;
+        this.readable = readable;
         this.surroundings = surroundings;
     }
 
@@ -107,7 +111,7 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
         while (true) {
             Difference difference;
             synchronized (this) {
-                if (!comparesAll && keyCount == 0) {
+                if ((!comparesAll && keyCount == 0) || !readable.test(latest)) {
                     working = false;
                     return;
                 }

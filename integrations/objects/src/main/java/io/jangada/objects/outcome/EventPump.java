@@ -28,7 +28,7 @@ public final class EventPump {
     /** The code of the user. */
     public interface Receiver {
         /** Handles an event, or returns false if events have to wait. */
-        boolean receive(long id, byte[] event) throws Exception;
+        boolean receive(long id, byte[] event, TableSet data) throws Exception;
 
         /** Returns whether this release has a listener for the class of an event. */
         boolean knows(byte[] event);
@@ -37,6 +37,7 @@ public final class EventPump {
     private final RaftNode<?> node;
     private final OutcomeMachine machine;
     private final Receiver receiver;
+    private final Predicate<TableSet> accepts;
     private final Surroundings surroundings;
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile @Nullable Leadership<?> leadership;
@@ -52,10 +53,12 @@ public final class EventPump {
     /** Only the current round uses it. */
     private int failures;
 
-    public EventPump(RaftNode<?> node, OutcomeMachine machine, Receiver receiver, Surroundings surroundings) {
+    /** @param accepts tests whether the events that belong to some data can be read */
+    public EventPump(RaftNode<?> node, OutcomeMachine machine, Receiver receiver, Predicate<TableSet> accepts, Surroundings surroundings) {
         this.node = node;
         this.machine = machine;
         this.receiver = receiver;
+        this.accepts = accepts;
         this.surroundings = surroundings;
         machine.onChange(this::wake);
     }
@@ -115,6 +118,9 @@ public final class EventPump {
      * place, so that happens only if it is in the way.
      */
     private CompletableFuture<?> round(ObjectVersion version, Leadership<?> term) {
+        if (!accepts.test(version.data())) {
+            return CompletableFuture.completedFuture(null);
+        }
         Predicate<Map.Entry<String, byte[]>> known = event -> receiver.knows(event.getValue());
         Set<Map.Entry<String, byte[]>> aside = version.aside().rows().entrySet();
         if (isNew(version.aside(), unknownAside) && aside.stream().anyMatch(known)) {
@@ -166,7 +172,7 @@ public final class EventPump {
     private boolean call(long id, byte[] event) {
         caller = Thread.currentThread();
         try {
-            boolean received = receiver.receive(id, event);
+            boolean received = receiver.receive(id, event, machine.version().data());
             failures = 0;
             return received;
         } catch (Throwable e) {

@@ -63,16 +63,16 @@ public final class GuardedTasks implements SessionClock, Executor {
             task.run();
         } catch (Error e) {
             machine.fail(e);
-            while (!proposeEmptyEntry()) {
+            while (!proposeEmptyEntry(e)) {
                 LockSupport.parkNanos(RETRY_NANOS);
             }
         }
     }
 
-    /** The machine fails at its next entry, which an idle group does not have. Returns false if the heap is full. */
-    private boolean proposeEmptyEntry() {
+    /** Returns false if the heap is full. */
+    private boolean proposeEmptyEntry(Error cause) {
         try {
-            node.propose(OutcomeMachine.numbered(OutcomeMachine.DELIVERED, -1));
+            machine.failNow(node, cause);
             return true;
         } catch (OutOfMemoryError e) {
             return false;

@@ -28,6 +28,7 @@ public final class ModeCheck {
     /** Reads the start of a snapshot, and throws an exception unless it has this format. */
     public void read(DataInputStream in, int expected) throws IOException {
         int found = in.readInt() == MAGIC ? in.readByte() : 0;
+        found = found == ObjectVersion.MIGRATED ? OutcomeMachine.FORMAT : found;
         boolean ofOtherMode = found != expected && (found == '1' || found == OutcomeMachine.FORMAT);
         problem.complete(ofOtherMode ? otherFormat(found, expected) : "");
         if (found != expected) {

@@ -16,6 +16,9 @@ public final class ObjectVersion implements StateSnapshot {
     /** Numbers of requests and ids of events follow the time, so that a restored group does not repeat them. */
     static final int NUMBERS_PER_MILLI = 1_000;
 
+    /** The format of a snapshot after a migration. Only this byte differs, so that release 0.7.0 refuses the data. */
+    static final byte MIGRATED = '3';
+
     static final ObjectVersion EMPTY = initial(TableSet.EMPTY, Map.of(), 1);
 
     private static final long LOST_NUMBERS = 1_000_000_000;
@@ -113,11 +116,6 @@ public final class ObjectVersion implements StateSnapshot {
         return aside;
     }
 
-    /** Returns whether the group has accepted a command. */
-    public boolean isUsed() {
-        return requests.last > 0;
-    }
-
     ObjectVersion withRequests(Series changed) {
         return new ObjectVersion(head, changed, replies, events, aside, data);
     }
@@ -134,6 +132,18 @@ public final class ObjectVersion implements StateSnapshot {
 
     ObjectVersion withEvents(Series changed) {
         return new ObjectVersion(head, requests, replies, changed, aside, data);
+    }
+
+    /** Replaces or removes an event, if it still exists. */
+    ObjectVersion withEventReplaced(String key, byte @Nullable [] event) {
+        Series queue = events.map.rows().containsKey(key) ? new Series(events.map.with(key, event), events.last) : events;
+        return new ObjectVersion(
+                head, requests, replies, queue, aside.rows().containsKey(key) ? aside.with(key, event) : aside, data);
+    }
+
+    /** Returns this version with migrated data. It has no replies, because they can contain dropped values. */
+    ObjectVersion migratedTo(TableSet migrated) {
+        return new ObjectVersion(head, requests, RowMap.EMPTY, events, aside, migrated);
     }
 
     boolean hasEvent(long id) {
@@ -198,7 +208,7 @@ public final class ObjectVersion implements StateSnapshot {
     public void writeTo(OutputStream target) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target));
         out.writeInt(ModeCheck.MAGIC);
-        out.writeByte(OutcomeMachine.FORMAT);
+        out.writeByte(StagedChanges.hasSwitched(data) ? MIGRATED : OutcomeMachine.FORMAT);
         head.writeTo(out);
         requests.writeTo(out);
         replies.writeTo(out);

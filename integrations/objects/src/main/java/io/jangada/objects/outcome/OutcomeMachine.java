@@ -1,5 +1,6 @@
 package io.jangada.objects.outcome;
 
+import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.NodeFailedException;
@@ -34,6 +35,9 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     public static final byte DROP = 'D';
 
     static final byte OUTCOME = 'O';
+
+    /** An outcome that first applies the {@link StagedChanges}. */
+    static final byte SWITCH = 'M';
 
     /** The entry that removes the events up to an id. */
     static final byte DELIVERED = 'E';
@@ -94,6 +98,16 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         });
     }
 
+    /** Runs a short task after a restore or a migration, before those of {@link #onChange}. Thread-safe. */
+    public void onRestore(Runnable task) {
+        observers.add(new Observer() {
+            @Override
+            public void restored() {
+                task.run();
+            }
+        });
+    }
+
     /** Returns a request or entry that has only numbers. */
     public static byte[] numbered(byte kind, long... numbers) {
         ByteBuffer entry = ByteBuffer.allocate(2 + numbers.length * Long.BYTES);
@@ -107,6 +121,10 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
     static int kindOf(byte[] bytes) {
         return bytes.length >= 2 && bytes[0] == FORMAT ? bytes[1] : 0;
+    }
+
+    private static boolean isOutcome(byte[] entry) {
+        return kindOf(entry) == OUTCOME || kindOf(entry) == SWITCH;
     }
 
     private static boolean isForEvents(byte[] entry) {
@@ -127,14 +145,14 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
     @Override
     public void validateProposal(byte[] entry) throws Exception {
-        if (kindOf(entry) != OUTCOME && !isForEvents(entry)) {
+        if (!isOutcome(entry) && !isForEvents(entry)) {
             sessions.validateProposal(entry);
         }
     }
 
     @Override
     public boolean freesSpace(byte[] entry) {
-        return isForEvents(entry) || (kindOf(entry) != OUTCOME && sessions.freesSpace(entry));
+        return isForEvents(entry) || (!isOutcome(entry) && sessions.freesSpace(entry));
     }
 
     /** Makes the next entry fail the node, after an error in another thread of the member. Needs no memory. */
@@ -142,15 +160,23 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         threadError = cause;
     }
 
+    /** Fails the node at the next entry, and proposes one, because an idle group has none. */
+    public void failNow(RaftNode<?> node, Throwable cause) {
+        fail(cause);
+        node.propose(numbered(DELIVERED, -1));
+    }
+
     @Override
     public SessionReply<byte[]> apply(long index, long term, byte[] entry) {
         Throwable error = threadError;
-        if (error != null) {
+        if (error instanceof NodeFailedException refusal) {
+            throw refusal;
+        } else if (error != null) {
             throw new NodeFailedException("A thread of this object had an error. Restart the process", error);
         }
         return switch (kindOf(entry)) {
             case 0 -> sessions.apply(index, term, entry);
-            case OUTCOME -> applyOutcome(entry);
+            case OUTCOME, SWITCH -> applyOutcome(entry);
             case DELIVERED -> removeEventsUpTo(numberIn(entry));
             case ASIDE, BACK -> moveEvents(entry);
             default -> throw otherFormat(entry);
@@ -166,6 +192,10 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         }
         if (!outcome.previous().equals(version.head.id())) {
             return IGNORED;
+        } else if (kindOf(entry) == SWITCH) {
+            version = StagedChanges.switched(version).after(outcome);
+            observers.forEach(Observer::restored);
+            return APPLIED;
         }
         version = version.after(outcome);
         observers.forEach(observer -> observer.applied(outcome));

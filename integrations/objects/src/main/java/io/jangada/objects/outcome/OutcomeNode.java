@@ -1,5 +1,6 @@
 package io.jangada.objects.outcome;
 
+import java.util.function.BiFunction;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ForwardingNode;
@@ -30,14 +31,17 @@ public final class OutcomeNode extends ForwardingNode<SessionReply<byte[]>>
     private final OutcomeMachine machine;
     private final ReplyWaiters waiters;
     private final QueryQueue queries;
+    private final BiFunction<TableSet, Boolean, CompletableFuture<TableSet>> gate;
 
     public OutcomeNode(
             RaftNode<SessionReply<byte[]>> node,
             OutcomeMachine machine,
+            BiFunction<TableSet, Boolean, CompletableFuture<TableSet>> gate,
             Duration queryTime,
             Surroundings surroundings) {
         super(node);
         this.machine = machine;
+        this.gate = gate;
         this.waiters = new ReplyWaiters(machine, surroundings);
         this.queries = new QueryQueue(queryTime, surroundings);
         machine.observers.add(waiters);
@@ -76,7 +80,7 @@ public final class OutcomeNode extends ForwardingNode<SessionReply<byte[]>>
 
     /** Runs a query on the version that this consistency selects. */
     public <Q extends @Nullable Object> CompletableFuture<Q> query(ReadLevel level, Function<UserCall, Q> query) {
-        return node().read(level, machine::version).thenCompose(version -> queries.submit(version.data(), query));
+        return node().read(level, machine::version).thenCompose(version -> gate.apply(version.data(), true)).thenCompose(data -> queries.submit(data, query));
     }
 
     /** Runs the query of a remote client, which gets its data from {@link #currentRead}. */

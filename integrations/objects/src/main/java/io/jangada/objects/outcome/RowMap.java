@@ -1,5 +1,6 @@
 package io.jangada.objects.outcome;
 
+import java.util.Arrays;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -38,6 +39,12 @@ public record RowMap(SharedTree<byte[]> rows, long bytes) {
     /** Returns a copy with this row, or without the key if the value is null. */
     public RowMap with(String key, byte @Nullable [] value) {
         return new RowMap(rows.with(key, value), bytes + costOf(key, value) - costOf(key, rows.get(key)));
+    }
+
+    /** Returns whether another map has the same keys and bytes. */
+    public boolean hasSameRows(RowMap other) {
+        return bytes == other.bytes
+                && rows.entrySet().stream().allMatch(row -> Arrays.equals(row.getValue(), other.rows.get(row.getKey())));
     }
 
     /** Returns the first row whose key is at least this number, or null. */

@@ -1,5 +1,7 @@
 package io.jangada.objects.outcome;
 
+import java.util.HashSet;
+import java.util.Set;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Map;
@@ -31,6 +33,9 @@ public final class TableRows {
 
     /** The keys and values that may differ from the stored ones. */
     public final Map<String, Map.Entry<Object, Object>> touched = new TreeMap<>();
+
+    /** The keys of the rows that were put, and not only read. */
+    public final Set<String> written = new HashSet<>();
 
     /** The keys of removed rows. They may have been added again. */
     public final SortedSet<String> removed = new TreeSet<>();
@@ -88,6 +93,7 @@ public final class TableRows {
     public synchronized void put(String stored, Object key, Object value) {
         charge(touched.containsKey(stored) ? 0 : RowMap.costOf(stored, NOT_ENCODED));
         touched.put(stored, Map.entry(key, value));
+        written.add(stored);
         if (!index.containsKey(stored)) {
             index = index.with(stored, NOT_ENCODED);
         }

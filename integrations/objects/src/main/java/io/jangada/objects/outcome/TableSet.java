@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the size of all tables
  */
 public record TableSet(SharedTree<RowMap> tables, long bytes) {
+    /** The table whose only row has the fields of the state. */
+    public static final String ROOT = "state";
+
+    /** The table whose only row has the schema. */
+    public static final String SCHEMA = "schema";
+
     public static final TableSet EMPTY = new TableSet(new SharedTree<>(), 0);
 
     /** Sets a row, or removes it if the value is null. */

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Stores scheduled commands in two tables: one by name, and an index by time. */
 public final class TimerRows {
-    static final String BY_NAME = "timers";
+    public static final String BY_NAME = "timers";
     static final String BY_TIME = "due";
     private static final int HEADER_BYTES = 2 * Long.BYTES;
 
@@ -39,6 +39,16 @@ public final class TimerRows {
                 row.putLong(dueMillis).putLong(plannedMillis).put(request).array()));
         changes.add(new TableSet.Change(BY_TIME, RowMap.keyOf(dueMillis) + name, new byte[0]));
         return changes;
+    }
+
+    /** Returns the JSON of the command in a row. */
+    public static byte[] jsonOf(byte[] row) {
+        return Arrays.copyOfRange(row, HEADER_BYTES + 2, row.length);
+    }
+
+    /** Returns a row with the same times and another command. */
+    public static byte[] withJson(byte[] row, byte[] json) {
+        return ByteBuffer.allocate(HEADER_BYTES + 2 + json.length).put(row, 0, HEADER_BYTES + 2).put(json).array();
     }
 
     static long plannedMillisOf(byte[] row) {

@@ -43,6 +43,11 @@ public final class TransactionRunner {
     public interface Program {
         /** Runs a command on a copy of the data of the call. It never throws an exception. */
         CommandEffect run(byte[] request, UserCall call, long nowMillis);
+
+        /** Returns whether commands can run on this data. If not, the runner waits for the next call of wake. */
+        default boolean accepts(TableSet data) {
+            return true;
+        }
     }
 
     /** The time limit of a command, and the size up to which the data may grow. */
@@ -151,6 +156,9 @@ public final class TransactionRunner {
                 head = committed.head;
                 lastRequest = 0;
             }
+            if (!program.accepts(data)) {
+                break;
+            }
             PendingWork work = PendingWork.requestAfter(committed, lastRequest);
             long timerMillis = PendingWork.firstTimerMillis(data);
             if ((work == null && timerMillis == Long.MAX_VALUE) || !readTime()) {
@@ -185,6 +193,7 @@ public final class TransactionRunner {
                         work,
                         new UserCall(work.input(data), surroundings.clock().nanoTime()),
                         timeMillis);
+                running.call.isScheduled = work.number == 0;
                 tickLater();
                 return running;
             }

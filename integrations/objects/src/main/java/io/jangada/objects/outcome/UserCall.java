@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 public final class UserCall {
     public final TableSet data;
     final long startNanos;
+
+    /** True if this call runs a scheduled command. */
+    public boolean isScheduled;
+
     private @Nullable Thread thread = Thread.currentThread();
     private volatile boolean abandoned;
 

@@ -1,0 +1,128 @@
+package io.jangada.objects.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.jangada.objects.json.Defaults;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+/**
+ * The result of comparing a release with a stored schema. Immutable.
+ *
+ * <ul>
+ *   <li>A release must declare all migrations that the data has. Its other migrations are pending.
+ *   <li>After those, it may only add to the stored layouts.
+ *   <li>It may lack something only if it has run on this data before the addition, and adds nothing.
+ * </ul>
+ */
+public final class Fit {
+    /** The schema that the data must have while this release leads. */
+    final Schema next;
+
+    final Schema stored;
+
+    /** The names of the migrations that must run before this release serves. */
+    final List<String> pending;
+
+    final Set<String> problems = new LinkedHashSet<>();
+    final Map<String, Defaults> defaults = new HashMap<>();
+    private final boolean isStored;
+
+    /** @param hasSchema false if the data has none, and the stored one is derived from the release */
+    Fit(Schema stored, boolean hasSchema, Release release) {
+        Schema own = release.schema;
+        this.stored = stored;
+        this.pending = own.migrations().keySet().stream()
+                .filter(name -> !stored.migrations().containsKey(name))
+                .toList();
+        this.next = new Schema(new TreeMap<>(), new LinkedHashMap<>(stored.migrations()), new TreeSet<>(own.known()));
+        stored.migrations().forEach((name, backup) -> {
+            if (problems.isEmpty() && !own.migrations().containsKey(name)) {
+                problems.add("the data has the migration \"" + name + "\", which this release lacks. Run a release that"
+                        + " declares it" + (backup.isEmpty() ? "" : ". To go back, start a new group from the backup that"
+                        + " was taken before it: " + backup));
+            }
+        });
+        if (problems.isEmpty()) {
+            if (pending.isEmpty()) {
+                next.layouts().putAll(stored.layouts());
+                next.known().addAll(stored.known());
+            }
+            Map<String, Layout> migrated = hasSchema ? migrated(release) : stored.layouts();
+            own.layouts().forEach((key, layout) -> compare(migrated.get(key), layout, release));
+        }
+        this.isStored = hasSchema && next.equals(stored);
+    }
+
+    private Map<String, Layout> migrated(Release release) {
+        List<Layout> layouts = new ArrayList<>(stored.layouts().values());
+        for (Step step : release.stepsOf(pending)) {
+            layouts.stream()
+                    .filter(step::concerns)
+                    .map(step::problemWith)
+                    .filter(Objects::nonNull)
+                    .forEach(problem -> problems.add("a step cannot change " + step.subject() + ": " + problem));
+            layouts.replaceAll(step::after);
+        }
+        return Schema.byKey(layouts);
+    }
+
+    private void compare(@Nullable Layout before, Layout own, Release release) {
+        Layout toRead = own;
+        if (before != null) {
+            Comparison comparison = new Comparison(before, own, !pending.isEmpty());
+            boolean hasRun = pending.isEmpty() && stored.known().contains(Schema.checksumOf(own));
+            problems.addAll(comparison.conflicts);
+            if (!hasRun || comparison.adds) {
+                problems.addAll(comparison.lacking);
+                next.layouts().put(own.key(), pending.isEmpty() ? comparison.toStore : own.withoutDefaults());
+            }
+            if (!pending.isEmpty()) {
+                problems.addAll(comparison.renamed);
+            }
+            toRead = comparison.toRead;
+        } else if (!own.isCommand()) {
+            next.layouts().put(own.key(), own.withoutDefaults());
+        }
+        defaults.put(own.key(), release.defaultsIn(toRead));
+    }
+
+    /** Returns the schema after the pending migrations. */
+    Schema after(String backup) {
+        Map<String, String> done = new LinkedHashMap<>(next.migrations());
+        pending.forEach(name -> done.put(name, backup));
+        return new Schema(next.layouts(), done, next.known());
+    }
+
+    /** Returns whether this release can read and change the data. */
+    public boolean serves() {
+        return problems.isEmpty() && pending.isEmpty();
+    }
+
+    /** Returns whether this release serves, and the data has its additions. */
+    public boolean isStored() {
+        return isStored && serves();
+    }
+
+    /** Returns the defaults of the state and its rows. */
+    public Defaults ofState() {
+        return defaults.getOrDefault(Layout.STATE, Defaults.NONE);
+    }
+
+    /** Returns the defaults for the JSON of an event. */
+    public Defaults ofEvent(JsonNode event) {
+        return defaults.getOrDefault(Layout.EVENT + " " + event.path(0).asText(), Defaults.NONE);
+    }
+
+    /** Returns the defaults for the JSON of a scheduled command. */
+    public Defaults ofCommand(JsonNode command) {
+        return defaults.getOrDefault(Layout.COMMAND + " " + command.path(0).asText(), Defaults.NONE);
+    }
+}

@@ -1,0 +1,134 @@
+package io.jangada.objects.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.jangada.objects.json.BindingScope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+/**
+ * The classes of the state, of one event or of one command, as a {@link Description} writes them. A type is the id of a
+ * class, the name of a simple type, or an array with a kind of container and its parts. Only copies are changed.
+ */
+record Layout(ObjectNode json) {
+    static final String STATE = "state";
+    static final String EVENT = "event";
+    static final String COMMAND = "command";
+
+    /** The type of a value that a step of a migration computes, or that data without a schema has. */
+    static final JsonNode ANY = TextNode.valueOf("");
+
+    /** The layout of a class that neither the schema nor the release has. */
+    static final Layout NONE = new Layout(BindingScope.TREES.createObjectNode().set("classes", BindingScope.TREES.createObjectNode()));
+
+    Layout copy() {
+        return new Layout(json.deepCopy());
+    }
+
+    Layout withoutDefaults() {
+        Layout copy = copy();
+        copy.classes().forEach(each -> ((ObjectNode) each).remove("defaults"));
+        return copy;
+    }
+
+    JsonNode type() {
+        return json.path("type");
+    }
+
+    ObjectNode classes() {
+        return (ObjectNode) json.get("classes");
+    }
+
+    /** Returns {@code class}, {@code enum} or {@code choice}, or an empty string if there is no such class. */
+    String kindOf(String id) {
+        return classes().path(id).path("kind").asText();
+    }
+
+    /** Returns the fields, enum values or subtypes of a class, with their types. */
+    ObjectNode members(String id) {
+        return classes().path(id).path("members") instanceof ObjectNode members ? members : json.objectNode();
+    }
+
+    JsonNode defaults(String id) {
+        return classes().path(id).path("defaults");
+    }
+
+    /** Returns {@code state}, or the kind and the name of the event or command. */
+    String key() {
+        String kind = json.path("kind").asText();
+        return kind.equals(STATE) ? kind : kind + " " + String.join("", namesIn(members(type().asText())));
+    }
+
+    boolean isCommand() {
+        return json.path("kind").asText().equals(COMMAND);
+    }
+
+    static List<String> namesIn(JsonNode object) {
+        List<String> names = new ArrayList<>();
+        object.fieldNames().forEachRemaining(names::add);
+        return names;
+    }
+
+    static boolean isTable(JsonNode type) {
+        return type.path(0).asText().equals("Table");
+    }
+
+    /** Replaces each value of a class in a stored value, the inner ones first. It skips the results of steps. */
+    JsonNode map(JsonNode type, JsonNode value, BiFunction<String, JsonNode, JsonNode> action) {
+        if (type.isArray() && value instanceof ArrayNode items) {
+            int first = type.get(0).asText().equals("Array") ? 0 : 1;
+            for (int i = first; i < items.size(); i++) {
+                items.set(i, map(type.get(1 + (i - first) % (type.size() - 1)), items.get(i), action));
+            }
+        } else if (classes().has(type.asText()) && !value.isNull() && !value.isPojo()) {
+            ObjectNode members = members(type.asText());
+            if (value instanceof ArrayNode option && option.size() == 2) {
+                option.set(1, map(members.path(option.get(0).asText()), option.get(1), action));
+            }
+            value.fields()
+                    .forEachRemaining(field -> field.setValue(map(members.path(field.getKey()), field.getValue(), action)));
+            return action.apply(type.asText(), value);
+        }
+        return value;
+    }
+
+    /** Adds the defaults to the objects of a stored value that lack a field. */
+    JsonNode complete(JsonNode type, JsonNode value) {
+        return map(type, value, (id, each) -> {
+            defaults(id).fields().forEachRemaining(field -> {
+                JsonNode member = members(id).path(field.getKey());
+                if (each instanceof ObjectNode object && !object.has(field.getKey()) && !isTable(member)) {
+                    object.set(field.getKey(), complete(member, field.getValue().deepCopy()));
+                }
+            });
+            return each;
+        });
+    }
+
+    /** Gives a class another id, also as a subtype. */
+    void renameClass(String id, String name) {
+        move(classes(), id, name);
+        json.set("type", renamed(type(), id, name));
+        for (String each : namesIn(classes())) {
+            members(each).fields().forEachRemaining(member -> member.setValue(renamed(member.getValue(), id, name)));
+            if (kindOf(each).equals("choice")) {
+                move(members(each), id, name);
+            }
+        }
+    }
+
+    private static JsonNode renamed(JsonNode type, String id, String name) {
+        for (int i = 1; i < type.size(); i++) {
+            ((ArrayNode) type).set(i, renamed(type.get(i), id, name));
+        }
+        return type.asText().equals(id) ? TextNode.valueOf(name) : type;
+    }
+
+    static void move(ObjectNode object, String from, String to) {
+        if (object.has(from)) {
+            object.set(to, object.remove(from));
+        }
+    }
+}

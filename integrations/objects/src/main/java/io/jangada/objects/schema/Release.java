@@ -1,0 +1,201 @@
+package io.jangada.objects.schema;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.jangada.objects.json.Binding;
+import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.Defaults;
+import io.jangada.objects.json.Description;
+import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.ObjectVersion;
+import io.jangada.objects.outcome.TableSet;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import static java.util.Objects.requireNonNull;
+/** The classes and migrations of one release, and their {@link Fit} to each version of the data. Thread-safe. */
+public final class Release {
+    private record Known(byte[] row, Fit fit) {}
+
+    /** The bindings of all that is stored. */
+    public record Classes(Bindings.OfState state, Binding.OfChoice events, Binding.OfChoice commands) {}
+
+    final Schema schema;
+    final Classes classes;
+    private final Map<String, List<Step>> migrations;
+    private final Map<String, Description> descriptions = new TreeMap<>();
+    private final Fit ofEmpty;
+    private volatile @Nullable Known latest;
+
+    /** The fit to data without a schema, after all its rows were checked. */
+    private volatile @Nullable Fit adopted;
+
+    /**
+     * Reports the problems of the declarations to the bindings.
+     *
+     * @param declared the defaults that replace those of the initializers
+     * @param varyingTables the tables whose initial rows differ between two calls of the constructor
+     */
+    public Release(
+            Classes classes,
+            Map<String, List<Step>> migrations,
+            Map<String, @Nullable Object> declared,
+            Set<String> varyingTables,
+            Bindings bindings) {
+        this.classes = classes;
+        this.migrations = migrations;
+        Description state = new Description(Layout.STATE, classes.state.root());
+        List<Description> all = new ArrayList<>(List.of(state));
+        classes.events.alone().forEach(event -> all.add(new Description(Layout.EVENT, event)));
+        classes.commands.alone().forEach(command -> all.add(new Description(Layout.COMMAND, command)));
+        for (int round = 0; round < 2; round++) {
+            // An initializer that reads the clock must get two values.
+            for (long now = System.currentTimeMillis(); round > 0 && now == System.currentTimeMillis(); ) {
+                Thread.onSpinWait();
+            }
+            all.forEach(each -> each.evaluateDefaults(each == state ? e -> bindings.report(e.getMessage()) : e -> {}));
+        }
+        Layout root = new Layout(state.json);
+        ((ObjectNode) root.defaults(root.type().asText())).remove(varyingTables);
+        declared.forEach((field, value) -> {
+            if (all.stream().filter(each -> each.declare(field, value)).toList().isEmpty()) {
+                bindings.report(field + ": added names no stored field. Correct the name, or remove the call");
+            }
+        });
+        all.forEach(each -> descriptions.put(new Layout(each.json).key(), each));
+        this.schema = Schema.of(all.stream().map(each -> new Layout(each.json)).toList(), migrations.keySet());
+        this.ofEmpty = new Fit(schema.forData(Set.of(), Layout::withoutDefaults), false, this);
+    }
+
+    Defaults defaultsIn(Layout layout) {
+        return requireNonNull(descriptions.get(layout.key())).defaultsIn(layout.json());
+    }
+
+    List<Step> stepsOf(List<String> names) {
+        return names.stream().flatMap(name -> migrations.getOrDefault(name, List.of()).stream()).toList();
+    }
+
+    /** Returns the fit, or null if the data has no schema and has not passed {@link #check}. */
+    public @Nullable Fit fitOf(TableSet data) {
+        byte[] row = Schema.rowIn(data);
+        if (row.length == 0) {
+            return data.tables().isEmpty() ? ofEmpty : adopted;
+        }
+        Known known = latest;
+        if (known == null || known.row != row) {
+            boolean isSame = known != null && Arrays.equals(known.row, row);
+            known = new Known(row, isSame ? requireNonNull(known).fit : new Fit(Schema.read(row), true, this));
+            latest = known;
+        }
+        return known.fit;
+    }
+
+    /** Returns the fit with the defaults for data that this release serves. */
+    public Fit forReading(TableSet data) {
+        return Objects.requireNonNullElse(fitOf(data), ofEmpty);
+    }
+
+    /** Makes data without a schema need another check, because others have changed or replaced it. */
+    void forgetCheck() {
+        adopted = null;
+    }
+
+    /**
+     * Compares this release with the schema, and with the parts of the data that a schema does not describe. Tries the
+     * pending migrations. Takes time in proportion to the data.
+     *
+     * @param readsAll whether to read each row even if the schema fits
+     * @param changes gets the changes of those migrations
+     * @throws UnstorableException with all problems
+     */
+    Fit check(ObjectVersion version, long maxStateBytes, boolean readsAll, Consumer<TableSet.Change> changes) {
+        boolean hasSchema = Schema.rowIn(version.data()).length > 0 || version.data().tables().isEmpty();
+        Fit fit = hasSchema
+                ? requireNonNull(fitOf(version.data()))
+                : new Fit(derived(version, Map.of()), false, this);
+        requireNone(fit.problems);
+        try {
+            Rewrite rewrite = new Rewrite(this, fit, version, maxStateBytes);
+            if (hasSchema && fit.serves()) {
+                rewrite.checkUnchanged(readsAll);
+            } else {
+                rewrite.changes().forEachRemaining(changes);
+            }
+            if (!hasSchema) {
+                // A program of 0.7.0 can still name fields in discardFields that the data has lost long ago.
+                fit = rewrite.dropsNothing() ? new Fit(derived(version, schema.migrations()), false, this) : fit;
+                adopted = fit;
+            }
+        } catch (UnstorableException e) {
+            throw new UnstorableException(messageFor(List.of(e.getMessage())), e);
+        }
+        return fit;
+    }
+
+    /** Checks all values of a version, and returns its data after the pending migrations. */
+    public TableSet migrated(ObjectVersion version) {
+        List<TableSet.Change> changes = new ArrayList<>();
+        Fit fit = check(version, Long.MAX_VALUE, true, changes::add);
+        changes.add(fit.after("").asChange());
+        return version.data().with(changes);
+    }
+
+    /** Returns the schema for data without one. It has all defaults, because 0.7.0 can still add rows. */
+    private Schema derived(ObjectVersion version, Map<String, String> done) {
+        Set<String> scheduled = new HashSet<>();
+        Rewrite.forEachMessage(version, (kind, json) -> scheduled.add(kind + " " + Binding.OfChoice.nameIn(json)));
+        return new Schema(schema.forData(scheduled, layout -> layout).layouts(), done, schema.known());
+    }
+
+    static String messageFor(Collection<String> problems) {
+        return "This release does not fit the data, which is unchanged:\n- " + String.join("\n- ", problems);
+    }
+
+    static void requireNone(Collection<String> problems) {
+        if (!problems.isEmpty()) {
+            throw new UnstorableException(messageFor(problems));
+        }
+    }
+
+    /** Returns the change that adds these commands to the schema, or none if it has them. */
+    public List<TableSet.Change> scheduling(Fit fit, Set<String> commands) {
+        Schema next = fit.stored;
+        for (String name : commands) {
+            String key = Layout.COMMAND + " " + name;
+            if (!next.layouts().containsKey(key)) {
+                next = next.with(requireNonNull(schema.layouts().get(key)).withoutDefaults());
+            }
+        }
+        return next.layouts().size() == fit.stored.layouts().size() ? List.of() : List.of(next.asChange());
+    }
+
+    /** Returns the text of a schema file. */
+    public String text() {
+        ObjectNode json = ofEmpty.stored.json();
+        json.remove("known");
+        return json.toPrettyString().replace("\r", "") + "\n";
+    }
+
+    /** Fails unless this release starts on the data of a schema file, and optionally needs no migration for it. */
+    public void checkUpgrade(byte[] file, boolean andRollback) {
+        Schema read = Schema.read(file);
+        Schema earlier = Schema.of(read.layouts().values(), read.migrations().keySet());
+        if (!earlier.layouts().containsKey(Layout.STATE)) {
+            throw new UnstorableException("The file has no schema. Create it with ObjectSchema.write");
+        }
+        Fit upgrade = new Fit(earlier, true, this);
+        requireNone(upgrade.problems);
+        Rewrite.requireSubjects(this, upgrade);
+        if (andRollback && !upgrade.pending.isEmpty()) {
+            throw new UnstorableException("The earlier release refuses the data after the migrations " + upgrade.pending
+                    + ". To keep a rollback possible, move them to a later release");
+        }
+    }
+}

@@ -1,0 +1,421 @@
+package io.jangada.objects.schema;
+
+import io.jangada.api.Leadership;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.api.error.CommandTooLargeException;
+import io.jangada.api.error.NodeClosedException;
+import io.jangada.api.error.NodeFailedException;
+import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.ObjectVersion;
+import io.jangada.objects.outcome.OutcomeMachine;
+import io.jangada.objects.outcome.StagedChanges;
+import io.jangada.objects.outcome.Surroundings;
+import io.jangada.objects.outcome.TableSet;
+import io.jangada.session.SessionReply;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.jangada.api.internal.MemberReports;
+import io.jangada.api.internal.FolderBackups;
+
+/**
+ * Decides when a member serves, and takes the steps that let it: it checks the data, stores additions, runs migrations
+ * and moves the leadership. It takes one step at a time, and none while the data has its schema. Thread-safe.
+ */
+public final class SchemaKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaKeeper.class);
+    private static final Duration SURVEY = Duration.ofSeconds(1);
+    private static final Duration TRANSFER = Duration.ofSeconds(3);
+    private static final long PAUSE_NANOS = 250_000_000;
+
+    /** Starts the request with which a follower offers its schema. Remote clients cannot send this letter. */
+    private static final String OFFER = "2L#";
+
+    /** The report of a member. The ordinals are sent. A leader that cannot serve prefers a successor with a low one. */
+    private enum Standing {
+        SERVES,
+        WAITS,
+        /** The member is reachable and sends no report, so it runs 0.7.0. */
+        SILENT,
+        REFUSES
+    }
+
+    /** The functions of the member. */
+    public interface Member {
+        /** Returns the changes of a command that does nothing: the initial state, and the rows of added tables. */
+        List<TableSet.Change> initialChanges(TableSet data);
+
+        /** Lets the leader run a request, and returns whether it has succeeded. */
+        CompletableFuture<Boolean> submit(byte[] request);
+
+        /** Called when data without a schema has passed its check. */
+        void checked();
+    }
+
+    private record Lead(Leadership<?> term, StagedChanges writer) {}
+
+    private final RaftNode<?> node;
+    private final OutcomeMachine machine;
+    private final Release release;
+    private final Member member;
+    private final FolderBackups backups;
+    private final Surroundings surroundings;
+    private final long maxStateBytes;
+    private final AtomicBoolean busy = new AtomicBoolean();
+
+    /** Completes when a waiting query has to look again. */
+    private final AtomicReference<CompletableFuture<Boolean>> change = new AtomicReference<>(new CompletableFuture<>());
+
+    private final AtomicReference<String> logged = new AtomicReference<>("");
+    private volatile @Nullable Lead lead;
+
+    /** A problem of the rows or of a migration, with the schema for which it has occurred. */
+    private volatile Map.@Nullable Entry<byte[], String> failure;
+
+    /** The schema at which the start has tried the pending migrations, or null. */
+    private volatile byte @Nullable [] tried;
+
+    /** The fit whose additions the leader has not stored, because it runs 0.7.0 or the state is full. */
+    private volatile @Nullable Fit declined;
+
+    private volatile Phase phase = Phase.STARTING;
+
+    private enum Phase {
+        STARTING,
+        CATCHING_UP,
+        CHECKED
+    }
+
+    public SchemaKeeper(
+            RaftNode<?> node,
+            OutcomeMachine machine,
+            Release release,
+            Member member,
+            FolderBackups backups,
+            Surroundings surroundings,
+            long maxStateBytes) {
+        this.node = node;
+        this.machine = machine;
+        this.release = release;
+        this.member = member;
+        this.backups = backups;
+        this.surroundings = surroundings;
+        this.maxStateBytes = maxStateBytes;
+        ((MemberReports) node).reportWith(() -> new byte[] {(byte) standing().ordinal()});
+    }
+
+    /**
+     * Checks the data that this member has, and begins its work.
+     *
+     * @param isCurrent false if the log or the group can have later data, which is then checked too
+     * @throws UnstorableException if this release does not fit
+     */
+    public void start(boolean isCurrent) {
+        ObjectVersion version = machine.version();
+        Fit fit = release.check(version, maxStateBytes, false, change -> {});
+        if (!fit.pending.isEmpty()) {
+            LOG.info("This member serves after the migrations {}, which run when most members have them", fit.pending);
+            tried = Schema.rowIn(version.data());
+        }
+        phase = isCurrent ? Phase.CHECKED : Phase.CATCHING_UP;
+        machine.onRestore(() -> {
+            release.forgetCheck();
+            failure = null;
+        });
+        machine.onChange(this::wake);
+        wake();
+    }
+
+    /** Starts the work of a leader. Data without a schema is checked again, because 0.7.0 may have changed it. */
+    public void lead(Leadership<SessionReply<byte[]>> term) {
+        if (node.status().raft().currentMembership().members().size() > 1) {
+            release.forgetCheck();
+        }
+        lead = new Lead(term, new StagedChanges(term, machine, surroundings.threads()));
+        wake();
+    }
+
+    /** Returns whether the leader may run commands on this data, and deliver its events. */
+    public boolean isSettled(TableSet data) {
+        Fit fit = release.fitOf(data);
+        return fit != null && fit.isStored() && phase == Phase.CHECKED && problemOf(data) == null && !StagedChanges.existIn(data);
+    }
+
+    /** Returns whether this release can read this data. */
+    public boolean serves(TableSet data) {
+        Fit fit = release.fitOf(data);
+        return fit != null && fit.serves() && problemOf(data) == null;
+    }
+
+    private @Nullable String problemOf(TableSet data) {
+        Map.Entry<byte[], String> failed = failure;
+        Fit fit = release.fitOf(data);
+        if (failed != null && Arrays.equals(failed.getKey(), Schema.rowIn(data))) {
+            return failed.getValue();
+        }
+        return fit == null || fit.problems.isEmpty() ? null : Release.messageFor(fit.problems);
+    }
+
+    private Standing standing() {
+        TableSet data = machine.version().data();
+        Fit fit = release.fitOf(data);
+        if (phase == Phase.STARTING || fit == null || problemOf(data) != null) {
+            return Standing.REFUSES;
+        }
+        return fit.serves() ? Standing.SERVES : Standing.WAITS;
+    }
+
+    /**
+     * Returns the data for a query: this version, or a later one that has the additions and migrations of this release.
+     *
+     * @param waits false for a remote client, which tries another member if a migration is pending
+     */
+    public CompletableFuture<TableSet> readable(TableSet data, boolean waits, Duration timeLimit) {
+        if (isReadable(data)) {
+            return CompletableFuture.completedFuture(data);
+        }
+        CompletableFuture<TableSet> result = new CompletableFuture<>();
+        surroundings.clock().after(timeLimit.toNanos(), () -> result.completeExceptionally(new ReadTimeoutException(
+                "This member serves after the leader has stored its schema or run its migrations, and that has not"
+                        + " happened in " + timeLimit.toMillis() + " ms. Upgrade the other members, and try again")));
+        await(result, waits);
+        return result;
+    }
+
+    private boolean isReadable(TableSet data) {
+        Fit fit = release.fitOf(data);
+        return fit != null && (fit.isStored() || fit.equals(declined)) && phase == Phase.CHECKED && problemOf(data) == null;
+    }
+
+    private void await(CompletableFuture<TableSet> result, boolean waits) {
+        CompletableFuture<Boolean> next = change.get();
+        TableSet data = machine.version().data();
+        String problem = problemOf(data);
+        if (isReadable(data)) {
+            result.complete(data);
+        } else if (problem != null || (!waits && standing() == Standing.WAITS)) {
+            result.completeExceptionally(new NotLeaderException(
+                    Objects.requireNonNullElse(problem, "This member waits for a migration. Use another one")));
+        } else if (isStopped()) {
+            result.completeExceptionally(new NodeClosedException("The object has stopped. Use another member"));
+        } else if (!result.isDone()) {
+            next.thenRun(() -> await(result, waits));
+            wake();
+        }
+    }
+
+    private boolean isStopped() {
+        return node.status().health() != NodeStatus.Health.RUNNING;
+    }
+
+    private @Nullable Lead activeLead() {
+        Lead current = lead;
+        return current != null && current.term.isActive() ? current : null;
+    }
+
+    private void wake() {
+        if (busy.get()) {
+            return;
+        }
+        TableSet data = machine.version().data();
+        String problem = problemOf(data);
+        if (problem != null && !problem.equals(logged.getAndSet(problem))) {
+            LOG.error("This member only votes and stores entries. {}", problem);
+        }
+        boolean isAwaited = change.get().getNumberOfDependents() > 0;
+        boolean hasWork = activeLead() != null
+                ? !isSettled(data)
+                : phase != Phase.CHECKED || (problem == null && !serves(data));
+        if ((isAwaited || hasWork) && busy.compareAndSet(false, true)) {
+            CompletableFuture.supplyAsync(this::step, surroundings.threads())
+                    .thenCompose(step -> step)
+                    .whenComplete((progressed, why) -> surroundings.threads().execute(() -> ended(progressed, why)));
+        }
+    }
+
+    /** Lets the waiting queries look at the data and the node again. */
+    public void recheck() {
+        change.getAndSet(new CompletableFuture<>()).complete(true);
+    }
+
+    private void ended(@Nullable Boolean progressed, @Nullable Throwable why) {
+        if (why != null && why.getCause() instanceof Error error) {
+            throw error;
+        }
+        recheck();
+        surroundings.clock().after(Boolean.TRUE.equals(progressed) ? 0 : PAUSE_NANOS, () -> {
+            busy.set(false);
+            if (isStopped()) {
+                recheck();
+            } else {
+                wake();
+            }
+        });
+    }
+
+    /** Returns false if the next step must wait. */
+    private CompletableFuture<Boolean> step() {
+        Lead current = activeLead();
+        ObjectVersion version = machine.version();
+        TableSet data = version.data();
+        Fit fit = release.fitOf(data);
+        if (phase != Phase.CHECKED) {
+            return node.read(machine::version).thenApplyAsync(this::checkFirst, surroundings.threads());
+        } else if (current != null && StagedChanges.existIn(data)) {
+            return current.writer.discard(version).thenApply(done -> true);
+        } else if (problemOf(data) != null || (fit != null && !fit.serves())) {
+            return ((MemberReports) node).collectReports(SURVEY)
+                    .thenComposeAsync(reports -> act(standingsOf(reports)), surroundings.threads());
+        } else if (fit == null) {
+            return CompletableFuture.completedFuture(check(version));
+        } else if (isReadable(data) && (current == null || fit.isStored())) {
+            return CompletableFuture.completedFuture(true);
+        } else if (current == null) {
+            return member.submit(offer(data, fit)).thenApply(stored -> {
+                declined = stored ? null : fit;
+                return true;
+            });
+        }
+        return failing(data, () -> {
+            List<TableSet.Change> changes = new ArrayList<>(member.initialChanges(data));
+            changes.add(fit.next.asChange());
+            return current.writer.write(version, changes);
+        });
+    }
+
+    private boolean checkFirst(ObjectVersion version) {
+        if (!Arrays.equals(tried, Schema.rowIn(version.data())) && !check(version)) {
+            // The start has missed the problem, because this member had not caught up.
+            machine.failNow(node, new NodeFailedException(String.valueOf(problemOf(version.data())), null));
+        }
+        phase = Phase.CHECKED;
+        member.checked();
+        return true;
+    }
+
+    private boolean check(ObjectVersion version) {
+        try {
+            Fit unused = release.check(version, maxStateBytes, false, change -> {});
+            member.checked();
+            return true;
+        } catch (UnstorableException e) {
+            fail(version.data(), e.getMessage(), e.getCause());
+            return false;
+        }
+    }
+
+    private void fail(TableSet data, String problem, @Nullable Throwable cause) {
+        logged.set(problem);
+        LOG.error("This member only votes and stores entries. {}", problem, cause);
+        failure = Map.entry(Schema.rowIn(data), problem);
+    }
+
+    /** Makes this member refuse the data after a failure that a repetition would have too. */
+    private CompletableFuture<Boolean> failing(TableSet data, Supplier<CompletableFuture<?>> work) {
+        return CompletableFuture.completedFuture(data).thenCompose(any -> work.get()).handle((done, why) -> {
+            Throwable cause = why == null ? null : why.getCause();
+            if (cause instanceof UnstorableException || cause instanceof CommandTooLargeException) {
+                fail(data, Release.messageFor(List.of(String.valueOf(cause.getMessage()))), cause.getCause());
+            } else if (cause instanceof Error error) {
+                throw error;
+            } else if (cause != null && activeLead() != null) {
+                LOG.warn("Cannot change the schema yet. Commands wait, and the leader tries again: {}", cause.toString());
+            }
+            return why == null;
+        });
+    }
+
+    /** Returns the request with which a follower offers its schema in place of the stored one. */
+    private static byte[] offer(TableSet data, Fit fit) {
+        return (OFFER + Schema.checksumOf(Schema.rowIn(data)) + fit.next.json()).getBytes(UTF_8);
+    }
+
+    /** Returns the changes for the request of a follower, or null if it is an ordinary command. */
+    public static @Nullable List<TableSet.Change> changesOfOffer(byte[] request, TableSet data) {
+        if (request.length < OFFER.length() || request[1] != OFFER.charAt(1) || request[2] != OFFER.charAt(2)) {
+            return null;
+        }
+        byte[] start = (OFFER + Schema.checksumOf(Schema.rowIn(data))).getBytes(UTF_8);
+        return Arrays.mismatch(request, start) == start.length
+                ? List.of(Schema.read(Arrays.copyOfRange(request, start.length, request.length)).asChange())
+                : List.of();
+    }
+
+    /** Returns the standings of the members that answer, and on the leader also of those that are reachable. */
+    private SortedMap<NodeId, Standing> standingsOf(Map<NodeId, byte[]> reports) {
+        SortedMap<NodeId, Standing> all = new TreeMap<>();
+        node.progress().stream()
+                .filter(peer -> peer.unheardForNanos() < SURVEY.toNanos())
+                .forEach(peer -> all.put(peer.node(), Standing.SILENT));
+        reports.forEach((id, report) -> all.put(id, Standing.values()[report[0]]));
+        all.put(node.status().raft().self(), standing());
+        return all;
+    }
+
+    private CompletableFuture<Boolean> act(SortedMap<NodeId, Standing> standings) {
+        RaftStatus status = node.status().raft();
+        Membership members = status.currentMembership();
+        Standing own = standing();
+        List<NodeId> waiting = standings.keySet().stream()
+                .filter(id -> standings.get(id) == Standing.WAITS && members.isVoter(id))
+                .toList();
+        boolean migrates = own == Standing.WAITS
+                && 2 * waiting.size() > members.voters().size()
+                && !standings.containsValue(Standing.SILENT);
+        Lead current = activeLead();
+        if (current == null) {
+            Standing leader = standings.get(status.leader());
+            return migrates && leader == Standing.SERVES && waiting.get(0).equals(status.self())
+                    ? node.requestTransfer(status.self(), TRANSFER).thenApply(id -> false)
+                    : CompletableFuture.completedFuture(false);
+        } else if (migrates) {
+            ObjectVersion version = machine.version();
+            return failing(version.data(), () -> migrate(current, version));
+        }
+        return standings.entrySet().stream()
+                .filter(each -> members.isVoter(each.getKey()) && !members.infoOf(each.getKey()).isWitness())
+                .filter(each -> own != Standing.SERVES && each.getValue() != own && each.getValue() != Standing.REFUSES)
+                .min(Map.Entry.comparingByValue())
+                .map(successor -> node.transferLeadership(successor.getKey(), TRANSFER).thenApply(id -> false))
+                .orElse(CompletableFuture.completedFuture(false));
+    }
+
+    private CompletableFuture<?> migrate(Lead current, ObjectVersion version) {
+        Fit fit = release.fitOf(version.data());
+        if (fit == null || fit.pending.isEmpty() || !fit.problems.isEmpty() || StagedChanges.existIn(version.data())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Iterator<TableSet.Change> changes = new Rewrite(release, fit, version, maxStateBytes).changes();
+        String backup;
+        try {
+            backup = backups.backUpBeforeReplacing() + " on member " + node.status().raft().self();
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        LOG.info("Starting the migrations {}. The backup from before them is {}", fit.pending, backup);
+        return current.writer
+                .apply(version, changes, fit.after(backup).asChange())
+                .thenRun(() -> LOG.info("The migrations {} are complete", fit.pending));
+    }
+}

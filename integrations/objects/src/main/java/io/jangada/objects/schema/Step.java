@@ -1,0 +1,199 @@
+package io.jangada.objects.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.jangada.objects.json.Binding;
+import io.jangada.objects.json.BindingScope;
+import io.jangada.objects.json.Defaults;
+import io.jangada.objects.json.Description;
+import io.jangada.objects.json.UnstorableException;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import static java.util.Objects.requireNonNull;
+/**
+ * One step of a migration. It changes a layout and the JSON of that layout alike.
+ *
+ * <p>The result of a function stays an object in the JSON until the row is written. It has the classes of this release,
+ * so later steps must not change its inside.
+ *
+ * @param subject a class, or a class and its member with a dot between them
+ * @param name the new name of a rename
+ * @param input the binding of the argument of the function, if it has one
+ */
+public record Step(
+        Kind kind,
+        String subject,
+        String name,
+        @Nullable Binding input,
+        Function<@Nullable Object, ? extends @Nullable Object> function) {
+    /** The methods of a migration. */
+    public enum Kind {
+        RENAME,
+        CONVERT,
+        CONVERT_KEYS,
+        FILL,
+        DROP
+    }
+
+    private String owner() {
+        return subject.substring(0, Math.max(0, subject.lastIndexOf('.')));
+    }
+
+    private String member() {
+        return subject.substring(subject.lastIndexOf('.') + 1);
+    }
+
+    /** Returns the name after this step, or null if it is dropped. The prefix is empty for a class. */
+    @Nullable
+    String nameAfter(String prefix, String before) {
+        if (!subject.equals(prefix + before)) {
+            return before;
+        }
+        return kind == Kind.DROP ? null : kind == Kind.RENAME ? name : before;
+    }
+
+    /** Returns whether the layout has the subject, or the class of a field to fill. */
+    boolean concerns(Layout layout) {
+        return kind == Kind.FILL
+                ? layout.kindOf(owner()).equals("class")
+                : layout.members(owner()).has(member()) || layout.classes().has(subject);
+    }
+
+    /** Returns the reason why this step cannot change a stored layout that it concerns, or null. */
+    @Nullable
+    String problemWith(Layout layout) {
+        boolean isField = layout.kindOf(owner()).equals("class");
+        ObjectNode members = layout.members(owner());
+        if (kind == Kind.RENAME && (isField ? members.has(name) : layout.classes().has(subject) && layout.classes().has(name))) {
+            return "the data also has " + name + ". Rename or drop that first";
+        } else if (kind == Kind.FILL && members.has(member())) {
+            return "the data has this field. Convert it, or drop it first";
+        } else if (input != null && !isField) {
+            return "it is no field. Convert the field that holds it";
+        } else if (kind == Kind.CONVERT_KEYS && !Layout.isTable(members.path(member()))) {
+            return "it is no table. Use convert";
+        }
+        JsonNode type = kind == Kind.FILL ? TextNode.valueOf(owner()) : members.path(member());
+        JsonNode read = Layout.isTable(type) ? type.get(positionInTable()) : type;
+        return input != null && readsDoubleAsText(layout, read, new Layout(new Description("", input).json))
+                ? "it reads a double or float as a String. Use its stored type"
+                : null;
+    }
+
+    /** The JSON shows any other wrong type. */
+    private static boolean readsDoubleAsText(Layout stored, JsonNode type, Layout view) {
+        BiPredicate<JsonNode, JsonNode> misreads = (from, to) -> to.asText().equals(String.class.getName())
+                && Set.of("Double", "Float").contains(Comparison.simpleName(from.asText()));
+        ObjectNode fields = view.members(view.type().asText());
+        return misreads.test(type, view.type())
+                || Layout.namesIn(fields).stream()
+                        .anyMatch(each -> misreads.test(stored.members(type.asText()).path(each), fields.get(each)));
+    }
+
+    private int positionInTable() {
+        return kind == Kind.CONVERT_KEYS ? 1 : 2;
+    }
+
+    /** Returns the layout after this step. */
+    Layout after(Layout before) {
+        Layout layout = before.withoutDefaults();
+        ObjectNode members = layout.members(owner());
+        if (kind == Kind.RENAME) {
+            Layout.move(members, member(), name);
+            layout.renameClass(subject, name);
+        } else if (kind == Kind.DROP) {
+            members.remove(member());
+            Layout.namesIn(layout.classes()).stream()
+                    .filter(id -> layout.kindOf(id).equals("choice"))
+                    .forEach(id -> layout.members(id).remove(subject));
+        } else if (Layout.isTable(members.path(member()))) {
+            ((ArrayNode) members.get(member())).set(positionInTable(), Layout.ANY);
+        } else if (concerns(before)) {
+            members.set(member(), Layout.ANY);
+        }
+        return layout;
+    }
+
+    /** Returns the step that leads to the names before this one, and to no type for the value that it reads. */
+    Step inverse() {
+        String prefix = subject.substring(0, subject.length() - member().length());
+        return switch (kind) {
+            case RENAME -> new Step(kind, prefix + name, member(), null, function);
+            case DROP -> new Step(Kind.FILL, subject, name, null, function);
+            case FILL -> new Step(Kind.DROP, subject, name, null, function);
+            case CONVERT, CONVERT_KEYS -> this;
+        };
+    }
+
+    /** Returns one value of a class after this step. */
+    JsonNode apply(Layout before, String id, JsonNode value) {
+        if (kind == Kind.RENAME && value instanceof ArrayNode option && option.path(0).asText().equals(subject)) {
+            option.set(0, TextNode.valueOf(name));
+        } else if (kind == Kind.RENAME && value.isTextual() && subject.equals(id + "." + value.asText())) {
+            return TextNode.valueOf(name);
+        } else if (id.equals(owner()) && value instanceof ObjectNode object) {
+            change(object, before.members(id).path(member()));
+        }
+        return value;
+    }
+
+    private void change(ObjectNode object, JsonNode type) {
+        JsonNode stored = object.get(member());
+        if (stored == null) {
+            if (kind == Kind.FILL) {
+                object.set(member(), resultFor(input == null ? null : read(object)));
+            }
+        } else if (kind == Kind.RENAME && object.has(name)) {
+            throw new UnstorableException("an object has both " + subject + " and " + name + ". Drop one of them");
+        } else if (kind == Kind.RENAME) {
+            Layout.move(object, member(), name);
+        } else if (kind == Kind.DROP) {
+            object.remove(member());
+        } else if (kind == Kind.CONVERT && !Layout.isTable(type)) {
+            object.set(member(), converted(stored, type));
+        }
+    }
+
+    /** Converts the key or the value in a row of the table that is the subject. */
+    JsonNode applyToRow(JsonNode type, JsonNode row) {
+        int at = positionInTable();
+        if (input != null && kind != Kind.FILL) {
+            ((ArrayNode) row).set(at, converted(row.get(at), type.path(at)));
+        }
+        return row;
+    }
+
+    private JsonNode converted(JsonNode stored, JsonNode type) {
+        Object old;
+        try {
+            old = read(stored);
+        } catch (UnstorableException e) {
+            // Without a schema, some rows can have the new type already. Reading them as that type decides.
+            if (type.equals(Layout.ANY) && !stored.isPojo()) {
+                return stored;
+            }
+            throw e;
+        }
+        return resultFor(old);
+    }
+
+    private @Nullable Object read(JsonNode stored) {
+        return new BindingScope(BindingScope.Use.RESULT, Defaults.NONE)
+                .readPart(requireNonNull(input), stored, "the input for " + subject);
+    }
+
+    private JsonNode resultFor(@Nullable Object old) {
+        try {
+            Object result = function.apply(old);
+            return result == null ? NullNode.getInstance() : new POJONode(result);
+        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+            throw new UnstorableException("the function for " + subject + " throws " + e + ". Correct it", e);
+        }
+    }
+}
