@@ -34,22 +34,18 @@ public final class Fit {
     final Set<String> problems = new LinkedHashSet<>();
     final Map<String, Defaults> defaults = new HashMap<>();
     private final boolean isStored;
+    private final Map<String, Schema.Run> declared;
 
     /** @param hasSchema false if the data has none, and the stored one is derived from the release */
     Fit(Schema stored, boolean hasSchema, Release release) {
         Schema own = release.schema;
         this.stored = stored;
+        this.declared = own.migrations();
         this.pending = own.migrations().keySet().stream()
                 .filter(name -> !stored.migrations().containsKey(name))
                 .toList();
         this.next = new Schema(new TreeMap<>(), new LinkedHashMap<>(stored.migrations()), new TreeSet<>(own.known()));
-        stored.migrations().forEach((name, backup) -> {
-            if (problems.isEmpty() && !own.migrations().containsKey(name)) {
-                problems.add("the data has the migration \"" + name + "\", which this release lacks. Run a release that"
-                        + " declares it" + (backup.isEmpty() ? "" : ". To go back, start a new group from the backup that"
-                        + " was taken before it: " + backup));
-            }
-        });
+        stored.migrations().forEach((name, run) -> requireDeclared(name, run, declared.get(name)));
         if (problems.isEmpty()) {
             if (pending.isEmpty()) {
                 next.layouts().putAll(stored.layouts());
@@ -59,6 +55,17 @@ public final class Fit {
             own.layouts().forEach((key, layout) -> compare(migrated.get(key), layout, release));
         }
         this.isStored = hasSchema && next.equals(stored);
+    }
+
+    private void requireDeclared(String name, Schema.Run run, Schema.@Nullable Run own) {
+        if (own == null && problems.isEmpty()) {
+            String back = ". To go back, start a new group from the backup that was taken before it: " + run.backup();
+            problems.add("the data has the migration \"" + name + "\", which this release lacks. Run a release that"
+                    + " declares it" + (run.backup().isEmpty() ? "" : back));
+        } else if (own != null && !run.steps().containsAll(own.steps())) {
+            problems.add("the migration \"" + name + "\" has already run, with the steps " + run.steps()
+                    + ". Move its other steps to a new migration");
+        }
     }
 
     private Map<String, Layout> migrated(Release release) {
@@ -96,8 +103,8 @@ public final class Fit {
 
     /** Returns the schema after the pending migrations. */
     Schema after(String backup) {
-        Map<String, String> done = new LinkedHashMap<>(next.migrations());
-        pending.forEach(name -> done.put(name, backup));
+        Map<String, Schema.Run> done = new LinkedHashMap<>(next.migrations());
+        declared.forEach((name, run) -> done.putIfAbsent(name, new Schema.Run(run.steps(), backup)));
         return new Schema(next.layouts(), done, next.known());
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.objects.schema;
 
+import java.util.LinkedHashMap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.Bindings;
@@ -70,7 +71,9 @@ public final class Release {
             }
         });
         all.forEach(each -> descriptions.put(new Layout(each.json).key(), each));
-        this.schema = Schema.of(all.stream().map(each -> new Layout(each.json)).toList(), migrations.keySet());
+        Map<String, Schema.Run> runs = new LinkedHashMap<>();
+        migrations.forEach((name, steps) -> runs.put(name, new Schema.Run(steps.stream().map(Step::title).toList(), "")));
+        this.schema = Schema.of(all.stream().map(each -> new Layout(each.json)).toList(), runs);
         this.ofEmpty = new Fit(schema.forData(Set.of(), Layout::withoutDefaults), false, this);
     }
 
@@ -148,7 +151,7 @@ public final class Release {
     }
 
     /** Returns the schema for data without one. It has all defaults, because 0.7.0 can still add rows. */
-    private Schema derived(ObjectVersion version, Map<String, String> done) {
+    private Schema derived(ObjectVersion version, Map<String, Schema.Run> done) {
         Set<String> scheduled = new HashSet<>();
         Rewrite.forEachMessage(version, (kind, json) -> scheduled.add(kind + " " + Binding.OfChoice.nameIn(json)));
         return new Schema(schema.forData(scheduled, layout -> layout).layouts(), done, schema.known());
@@ -186,7 +189,7 @@ public final class Release {
     /** Fails unless this release starts on the data of a schema file, and optionally needs no migration for it. */
     public void checkUpgrade(byte[] file, boolean andRollback) {
         Schema read = Schema.read(file);
-        Schema earlier = Schema.of(read.layouts().values(), read.migrations().keySet());
+        Schema earlier = Schema.of(read.layouts().values(), read.migrations());
         if (!earlier.layouts().containsKey(Layout.STATE)) {
             throw new UnstorableException("The file has no schema. Create it with ObjectSchema.write");
         }

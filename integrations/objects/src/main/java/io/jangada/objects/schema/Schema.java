@@ -19,15 +19,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * The layouts and the migrations of the data or of one release. Immutable.
  *
  * @param layouts by their {@linkplain Layout#key keys}. The data has a command only after it was scheduled
- * @param migrations the names, each with the place of the backup that was taken before it, or an empty string
+ * @param migrations by their names, in their order
  * @param known checksums of the layouts and of the lists of classes with which releases have run since the last
  *     migration. They distinguish a rollback from a removal
  */
-record Schema(Map<String, Layout> layouts, Map<String, String> migrations, Set<String> known) {
+record Schema(Map<String, Layout> layouts, Map<String, Run> migrations, Set<String> known) {
+    /**
+     * @param steps the kind and the subject of each step
+     * @param backup the place of the backup that was taken before it, or an empty string
+     */
+    record Run(List<String> steps, String backup) {}
+
     /** Returns the schema of a release with these classes. */
-    static Schema of(Collection<Layout> all, Collection<String> migrations) {
-        Schema schema = new Schema(byKey(all), new LinkedHashMap<>(), new TreeSet<>());
-        migrations.forEach(name -> schema.migrations.put(name, ""));
+    static Schema of(Collection<Layout> all, Map<String, Run> migrations) {
+        Schema schema = new Schema(byKey(all), migrations, new TreeSet<>());
         all.forEach(layout -> schema.known.add(checksumOf(layout)));
         schema.known.add(schema.checksumOfKeys());
         return schema;
@@ -61,14 +66,19 @@ record Schema(Map<String, Layout> layouts, Map<String, String> migrations, Set<S
         List<Layout> layouts = new ArrayList<>();
         json.path("layouts").forEach(layout -> layouts.add(new Layout((ObjectNode) layout)));
         Schema schema = new Schema(byKey(layouts), new LinkedHashMap<>(), new TreeSet<>());
-        json.path("migrations").fields().forEachRemaining(each -> schema.migrations.put(each.getKey(), each.getValue().asText()));
+        json.path("migrations").fields().forEachRemaining(each -> {
+            List<String> steps = new ArrayList<>();
+            each.getValue().path("steps").forEach(step -> steps.add(step.asText()));
+            schema.migrations.put(each.getKey(), new Run(steps, each.getValue().path("backup").asText()));
+        });
         json.path("known").forEach(checksum -> schema.known.add(checksum.asText()));
         return schema;
     }
 
     ObjectNode json() {
         ObjectNode json = BindingScope.TREES.createObjectNode();
-        migrations.forEach(json.putObject("migrations")::put);
+        ObjectNode runs = json.putObject("migrations");
+        migrations.forEach((name, run) -> run.steps.forEach(runs.putObject(name).put("backup", run.backup).putArray("steps")::add));
         json.putArray("layouts").addAll(layouts.values().stream().map(Layout::json).toList());
         known.forEach(json.putArray("known")::add);
         return json;

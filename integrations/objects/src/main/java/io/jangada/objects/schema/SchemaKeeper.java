@@ -47,7 +47,7 @@ public final class SchemaKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaKeeper.class);
     private static final Duration SURVEY = Duration.ofSeconds(1);
     private static final Duration TRANSFER = Duration.ofSeconds(3);
-    private static final long PAUSE_NANOS = 250_000_000;
+    private static final long PAUSE_NANOS = 100_000_000;
 
     /** Starts the request with which a follower offers its schema. Remote clients cannot send this letter. */
     private static final String OFFER = "2L#";
@@ -83,6 +83,7 @@ public final class SchemaKeeper {
     private final Surroundings surroundings;
     private final long maxStateBytes;
     private final AtomicBoolean busy = new AtomicBoolean();
+    private final AtomicBoolean offering = new AtomicBoolean();
 
     /** Completes when a waiting query has to look again. */
     private final AtomicReference<CompletableFuture<Boolean>> change = new AtomicReference<>(new CompletableFuture<>());
@@ -235,15 +236,15 @@ public final class SchemaKeeper {
     }
 
     private void wake() {
-        if (busy.get()) {
-            return;
-        }
         TableSet data = machine.version().data();
+        boolean isAwaited = change.get().getNumberOfDependents() > 0;
+        if (isAwaited && isReadable(data)) {
+            surroundings.threads().execute(this::recheck);
+        }
         String problem = problemOf(data);
         if (problem != null && !problem.equals(logged.getAndSet(problem))) {
             LOG.error("This member only votes and stores entries. {}", problem);
         }
-        boolean isAwaited = change.get().getNumberOfDependents() > 0;
         boolean hasWork = activeLead() != null
                 ? !isSettled(data)
                 : phase != Phase.CHECKED || (problem == null && !serves(data));
@@ -292,10 +293,8 @@ public final class SchemaKeeper {
         } else if (isReadable(data) && (current == null || fit.isStored())) {
             return CompletableFuture.completedFuture(true);
         } else if (current == null) {
-            return member.submit(offer(data, fit)).thenApply(stored -> {
-                declined = stored ? null : fit;
-                return true;
-            });
+            offer(data, fit);
+            return CompletableFuture.completedFuture(false);
         }
         return failing(data, () -> {
             List<TableSet.Change> changes = new ArrayList<>(member.initialChanges(data));
@@ -346,9 +345,16 @@ public final class SchemaKeeper {
         });
     }
 
-    /** Returns the request with which a follower offers its schema in place of the stored one. */
-    private static byte[] offer(TableSet data, Fit fit) {
-        return (OFFER + Schema.checksumOf(Schema.rowIn(data)) + fit.next.json()).getBytes(UTF_8);
+    /** Asks the leader to replace the schema. The keeper does not wait, because this member can become the leader. */
+    private void offer(TableSet data, Fit fit) {
+        if (!node.status().raft().leads() && offering.compareAndSet(false, true)) {
+            byte[] request = (OFFER + Schema.checksumOf(Schema.rowIn(data)) + fit.next.json()).getBytes(UTF_8);
+            member.submit(request).whenComplete((accepted, why) -> {
+                declined = Boolean.FALSE.equals(accepted) ? fit : null;
+                offering.set(false);
+                recheck();
+            });
+        }
     }
 
     /** Returns the changes for the request of a follower, or null if it is an ordinary command. */
@@ -387,7 +393,7 @@ public final class SchemaKeeper {
         if (current == null) {
             Standing leader = standings.get(status.leader());
             return migrates && leader == Standing.SERVES && waiting.get(0).equals(status.self())
-                    ? node.requestTransfer(status.self(), TRANSFER).thenApply(id -> false)
+                    ? node.requestTransfer(status.self(), TRANSFER).thenApply(id -> true)
                     : CompletableFuture.completedFuture(false);
         } else if (migrates) {
             ObjectVersion version = machine.version();

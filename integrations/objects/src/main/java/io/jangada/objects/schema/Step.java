@@ -1,5 +1,6 @@
 package io.jangada.objects.schema;
 
+import java.util.Locale;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -39,6 +40,10 @@ public record Step(
         CONVERT_KEYS,
         FILL,
         DROP
+    }
+
+    String title() {
+        return kind.name().toLowerCase(Locale.ROOT) + " " + subject;
     }
 
     private String owner() {
