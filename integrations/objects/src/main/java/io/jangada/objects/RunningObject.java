@@ -1,5 +1,7 @@
 package io.jangada.objects;
 
+import io.jangada.objects.json.UnstorableException;
+import java.util.concurrent.CompletableFuture;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
@@ -31,6 +33,7 @@ final class RunningObject<S> {
     private static final int MIN_CALLBACK_THREADS = 4;
     private static final int LISTENER_WAIT_SECONDS = 3;
     private static final int SNAPSHOT_WAIT_SECONDS = 15;
+    private static final int LEADER_WAIT_MILLIS = 500;
     private static final long POLL_NANOS = 1_000_000;
 
     final ObjectMember<S> member;
@@ -54,7 +57,7 @@ final class RunningObject<S> {
     /** Starts the member, and accepts clients unless the address is null. A failure closes everything. */
     void start(@Nullable String clientAddress, Consumer<RemoteServer.Builder<?>> serverSettings) throws IOException {
         try {
-            member.start(awaitOwnData());
+            startMember();
             if (clientAddress != null) {
                 RemoteServer.Builder<?> builder = RemoteServer.builder(member.nodeForClients(), ResultCodec.BYTES);
                 serverSettings.accept(builder);
@@ -66,15 +69,29 @@ final class RunningObject<S> {
         }
     }
 
-    /** Waits until the node has applied the data that it can without other members. Returns whether that is all. */
-    private boolean awaitOwnData() {
-        RaftNode<?> node = member.node();
-        RaftStatus raft = node.status().raft();
-        if (raft.lastIndex() > 0
-                && List.copyOf(raft.currentMembership().voters()).equals(List.of(raft.self()))
-                && node.readBarrier().handle((index, failure) -> failure == null).join()) {
-            return true;
+    /** Compares the release with the latest data that this member can get. The others may not have started yet. */
+    private void startMember() {
+        RaftStatus raft = member.node().status().raft();
+        CompletableFuture<Boolean> caughtUp = raft.lastIndex() == 0
+                ? CompletableFuture.completedFuture(false)
+                : member.node().readBarrier().handle((index, failure) -> failure == null);
+        awaitSnapshot(member.node());
+        boolean isAlone = List.copyOf(raft.currentMembership().voters()).equals(List.of(raft.self()));
+        boolean isCurrent = isAlone
+                ? caughtUp.join()
+                : caughtUp.copy().completeOnTimeout(false, LEADER_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+        try {
+            member.start(isCurrent);
+        } catch (UnstorableException e) {
+            // Only a problem of a stored value has a cause. A command after the snapshot can have corrected it.
+            if (isCurrent || e.getCause() == null || !caughtUp.join()) {
+                throw e;
+            }
+            member.start(true);
         }
+    }
+
+    private static void awaitSnapshot(RaftNode<?> node) {
         long index = node.newestSnapshot().map(SnapshotMeta::index).orElse(0L);
         // A node whose snapshot is damaged waits for one from the leader.
         while (node.status().health() == NodeStatus.Health.RUNNING
@@ -83,7 +100,6 @@ final class RunningObject<S> {
                 && node.newestSnapshot().filter(newest -> newest.index() == index).isPresent()) {
             LockSupport.parkNanos(POLL_NANOS);
         }
-        return false;
     }
 
     void complete(Runnable task) {

@@ -188,11 +188,14 @@ public final class Release {
 
     /** Fails unless this release starts on the data of a schema file, and optionally needs no migration for it. */
     public void checkUpgrade(byte[] file, boolean andRollback) {
-        Schema read = Schema.read(file);
-        Schema earlier = Schema.of(read.layouts().values(), read.migrations());
-        if (!earlier.layouts().containsKey(Layout.STATE)) {
-            throw new UnstorableException("The file has no schema. Create it with ObjectSchema.write");
+        Schema read;
+        try {
+            read = Schema.read(file);
+            Layout unused = requireNonNull(read.layouts().get(Layout.STATE));
+        } catch (RuntimeException e) {
+            throw new UnstorableException("the file is no schema. Create it with ObjectSchema.write", e);
         }
+        Schema earlier = Schema.of(read.layouts().values(), read.migrations());
         Fit upgrade = new Fit(earlier, true, this);
         requireNone(upgrade.problems);
         Rewrite.requireSubjects(this, upgrade);

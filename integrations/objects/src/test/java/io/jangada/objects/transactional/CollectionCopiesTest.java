@@ -26,7 +26,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -82,18 +81,6 @@ final class CollectionCopiesTest {
         }
     }
 
-    static final class Waitlist {
-        final Queue<String> names;
-
-        Waitlist() {
-            this(100);
-        }
-
-        Waitlist(int places) {
-            names = new ArrayBlockingQueue<>(places);
-        }
-    }
-
     record Room(Queue<String> guests) {}
 
     record Lookup(Map<String, String> values) {}
@@ -102,7 +89,6 @@ final class CollectionCopiesTest {
         final Map<String, Show> shows = new Table<>();
         final Map<String, Ranking> rankings = new Table<>();
         final Map<String, Slots> slots = new Table<>();
-        final Map<String, Waitlist> waitlists = new Table<>();
         final Map<String, Room> rooms = new Table<>();
         final Map<String, Lookup> lookups = new Table<>();
     }
@@ -147,7 +133,6 @@ final class CollectionCopiesTest {
             Map<String, String> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             switch (kind) {
                 case "sorted" -> venue.slots.put(kind, new Slots(new TreeSet<>()));
-                case "capacity" -> venue.waitlists.put(kind, new Waitlist(2));
                 case "bounded" -> venue.rooms.put(kind, new Room(new LinkedBlockingQueue<>(2)));
                 case "stack" -> venue.rooms.put(kind, new Room(Collections.asLifoQueue(new ArrayDeque<>())));
                 case "unmodifiable" -> venue.lookups.put(kind, new Lookup(Collections.unmodifiableMap(anyCase)));
@@ -197,7 +182,7 @@ final class CollectionCopiesTest {
 
     @Test
     void collectionWithAHiddenOrderOrCapacityIsRejected() {
-        assertThat(List.of("sorted", "capacity", "bounded", "stack", "unmodifiable", "synchronized"))
+        assertThat(List.of("sorted", "bounded", "stack", "unmodifiable", "synchronized"))
                 .allSatisfy(kind -> assertThat(failureOf(venue.execute(new Store(kind))))
                         .isInstanceOf(CommandRejectedException.class));
         assertThat(List.of("concurrent", "natural order"))

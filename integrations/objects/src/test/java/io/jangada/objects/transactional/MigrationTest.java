@@ -1,0 +1,142 @@
+package io.jangada.objects.transactional;
+
+import io.jangada.core.config.Limits;
+import io.jangada.objects.Command;
+import io.jangada.objects.CommandContext;
+import io.jangada.objects.ObjectSchema;
+import io.jangada.objects.Replicated;
+import io.jangada.objects.Table;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.jangada.objects.transactional.ObjectGroup.failureOf;
+import static io.jangada.rig.Outcomes.until;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+/** A migration on real members. */
+@Timeout(180)
+final class MigrationTest {
+    private static final int USERS = 3_000;
+
+    static final class One {
+        record User(String name, String password) {}
+
+        record Joined(String name, String password) {}
+
+        record Remind(String name) implements Command<One.Site, Boolean> {
+            @Override
+            public Boolean applyTo(One.Site site, CommandContext context) {
+                return true;
+            }
+        }
+
+        static final class Site {
+            final Map<Integer, One.User> users = new Table<>();
+        }
+
+        record Add(int first) implements Command<One.Site, One.User> {
+            @Override
+            public One.User applyTo(One.Site site, CommandContext context) {
+                for (int id = first; id < first + 100; id++) {
+                    site.users.put(id, new One.User("user " + id, "secret-" + id));
+                }
+                context.emit(new One.Joined("user " + first, "secret-"));
+                context.schedule("remind", context.now().plusSeconds(3_600), new One.Remind("ana"));
+                return requireNonNull(site.users.get(first));
+            }
+        }
+    }
+
+    static final class Two {
+        record User(String login, UUID id) {}
+
+        record Welcomed(String name) {}
+
+        record Remind(String login) implements Command<Two.Site, Boolean> {
+            @Override
+            public Boolean applyTo(Two.Site site, CommandContext context) {
+                return context.cancel("remind");
+            }
+        }
+
+        static final class Site {
+            final Map<Integer, Two.User> users = new Table<>();
+        }
+    }
+
+    @RegisterExtension
+    final ObjectGroup group = new ObjectGroup(3);
+
+    private final Set<Two.Welcomed> welcomed = ConcurrentHashMap.newKeySet();
+
+    private static Replicated.Builder<One.Site> one() {
+        return Replicated.transactional(One.Site::new)
+                .commands(One.Add.class, One.Remind.class)
+                .onEvent(One.Joined.class, (id, event) -> {})
+                .deliverEventsWhile(() -> false)
+                .node(node -> node.limits(Limits.DEFAULT.withMaxCommandBytes(32 << 10)));
+    }
+
+    private Replicated.Builder<Two.Site> two(boolean complete) {
+        return Replicated.transactional(Two.Site::new)
+                .commands(Two.Remind.class)
+                .onEvent(Two.Welcomed.class, (id, event) -> welcomed.add(event))
+                .migration("privacy", m -> m.rename("User.name", "login")
+                        .drop("User.password")
+                        .fill("User.id", UUID::randomUUID)
+                        .drop("Joined.password")
+                        .rename("Joined", "Welcomed")
+                        .rename("Remind.name", complete ? "login" : "other"))
+                .node(node -> node.limits(Limits.DEFAULT.withMaxCommandBytes(32 << 10)));
+    }
+
+    @Test
+    void aMigrationRollsThroughAGroupAndLeavesAWayBack(@TempDir Path folder) throws IOException {
+        Replicated<One.Site> old = group.startAll(MigrationTest::one);
+        for (int first = 0; first < USERS; first += 100) {
+            old.execute(new One.Add(first)).join();
+        }
+        group.member(1).read(site -> 0).join();
+        assertThatThrownBy(() -> group.start(1, two(false))).hasMessageContaining("Remind.other");
+
+        CompletableFuture<List<Two.User>> waiting = group.start(1, two(true)).read(site -> List.copyOf(site.users.values()));
+        assertThat(old.read(site -> site.users.size()).join()).isEqualTo(USERS);
+        assertThat(waiting).isNotDone();
+
+        Replicated<Two.Site> second = group.start(2, two(true));
+        assertThat(waiting.join()).hasSize(USERS).isEqualTo(second.read(site -> List.copyOf(site.users.values())).join());
+        assertThat(waiting.join().stream().map(Two.User::id).distinct()).hasSize(USERS);
+        assertThat(failureOf(old.read(site -> 0))).hasMessageContaining("\"privacy\"");
+        second.node().backup(folder.resolve("after"));
+        assertThat(Files.readString(folder.resolve("after"), StandardCharsets.ISO_8859_1))
+                .contains("{\"login\":\"ana\"}")
+                .doesNotContain("secret-");
+        until(() -> welcomed.size() == USERS / 100);
+        assertThat(second.execute(new Two.Remind("")).join()).isTrue();
+        group.assertEqualReplicas();
+
+        String refusal = requireNonNull(catchThrowable(() -> group.start(0, one())).getMessage());
+        Path backup = Path.of(refusal.replaceFirst("(?s).*before it: (.*) on member.*", "$1"));
+        assertThat(ObjectSchema.of(two(true)).assertOpens(backup).users).hasSize(USERS);
+        try (ObjectGroup earlier = new ObjectGroup(1)) {
+            assertThat(earlier.start(0, one().node(node -> node.initialState(backup)))
+                            .read(site -> requireNonNull(site.users.get(7)))
+                            .join())
+                    .isEqualTo(new One.User("user 7", "secret-7"));
+        }
+    }
+}
