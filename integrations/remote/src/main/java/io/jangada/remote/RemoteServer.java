@@ -284,11 +284,22 @@ public final class RemoteServer implements AutoCloseable {
             return this;
         }
 
-        /** Uses certificates instead of a secret. Without mutual TLS, anyone who reaches the port can send commands. */
+        /**
+         * Uses certificates instead of a secret.
+         *
+         * @throws IllegalArgumentException if the settings are neither mutual nor {@link RemoteTls#insecure}
+         */
         public Builder<R> tls(RemoteTls value) {
             if (requireNonNull(value, "value").files == null && value.context == null) {
-                throw new IllegalArgumentException(
-                        "A server needs a certificate. Use RemoteTls.mutual or RemoteTls.serving");
+                throw new IllegalArgumentException("A server needs a certificate. Use RemoteTls.mutual");
+            } else if (!value.verifiesClients && !value.admitsAnyone) {
+                throw new IllegalArgumentException("""
+                        Cannot serve remote clients with TLS that checks no client: anyone who reaches the port could \
+                        read and change all data. Give each client a certificate, first on the clients, and then here:
+                            RemoteTls.mutual(certificate, key, authorities)   (or: RemoteTls.ofContext(context, true))
+                        To accept all clients, as release 0.7.0 does, add insecure():
+                            RemoteTls.serving(certificate, key).insecure()    (also after ofContext(context, false))\
+                        """);
             }
             tls = value;
             return this;
@@ -307,7 +318,6 @@ public final class RemoteServer implements AutoCloseable {
                     new ServerContext(group, only == null, limits, new GroupServices(only == null, addresses));
             int threads = Math.min(4, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
             RemoteTls credentials = tls;
-            RemoteServer server;
             try {
                 if (only != null) {
                     context.services.add(
@@ -318,17 +328,11 @@ public final class RemoteServer implements AutoCloseable {
                         "jangada-remote-server",
                         threads,
                         TlsHandlers.open(credentials, protection, true, List.of(listen)));
-                server = new RemoteServer(networks, context, listen);
+                return new RemoteServer(networks, context, listen);
             } catch (Throwable e) {
                 context.services.close();
                 throw e;
             }
-            if (tls != null
-                    && !tls.verifiesClients
-                    && !server.address.getAddress().isLoopbackAddress()) {
-                LOG.warn("Anyone who reaches {} can send commands. Use RemoteTls.mutual to verify clients", address);
-            }
-            return server;
         }
     }
 }

@@ -18,16 +18,19 @@ public final class RemoteTls {
     final @Nullable Path authorities;
     final @Nullable SSLContext context;
     final boolean verifiesClients;
+    final boolean admitsAnyone;
 
     private RemoteTls(
             @Nullable TlsFiles files,
             @Nullable Path authorities,
             @Nullable SSLContext context,
-            boolean verifiesClients) {
+            boolean verifiesClients,
+            boolean admitsAnyone) {
         this.files = files;
         this.authorities = authorities;
         this.context = context;
         this.verifiesClients = verifiesClients;
+        this.admitsAnyone = admitsAnyone;
     }
 
     /**
@@ -42,23 +45,41 @@ public final class RemoteTls {
         return ofFiles(certificates, key, requireNonNull(authorities, "authorities"), null);
     }
 
-    /** Uses PEM files, for a server that accepts all clients. The files are read again when they change. */
+    /**
+     * Uses PEM files, for a server that checks no client, and so also needs {@link #insecure}. The files are read again
+     * when they change.
+     */
     public static RemoteTls serving(Path certificates, Path key) {
         return ofFiles(certificates, key, null, null);
     }
 
     /** Uses a PEM file with the authorities of the servers, for a client without a certificate. It is read once. */
     public static RemoteTls trusting(Path authorities) {
-        return new RemoteTls(null, requireNonNull(authorities, "authorities"), null, false);
+        return new RemoteTls(null, requireNonNull(authorities, "authorities"), null, false, false);
     }
 
     /**
      * Uses the keys and the trust manager of a context.
      *
-     * @param mutual whether a server accepts only clients with a certificate. A client always verifies the server
+     * @param mutual whether a server accepts only clients with a certificate. Otherwise it needs {@link #insecure}. A
+     *     client always verifies the server
      */
     public static RemoteTls ofContext(SSLContext context, boolean mutual) {
-        return new RemoteTls(null, null, requireNonNull(context, "context"), mutual);
+        return new RemoteTls(null, null, requireNonNull(context, "context"), mutual, false);
+    }
+
+    /**
+     * Permits a server that checks no client. Connections are encrypted, but anyone who reaches the port can read and
+     * change all data.
+     *
+     * @throws IllegalStateException if these settings are mutual, or only for a client
+     */
+    public RemoteTls insecure() {
+        if (verifiesClients || authorities != null) {
+            throw new IllegalStateException(
+                    "Cannot combine insecure() with mutual TLS or RemoteTls.trusting: it has no effect. Remove it");
+        }
+        return new RemoteTls(files, null, context, false, true);
     }
 
     /**
@@ -76,6 +97,6 @@ public final class RemoteTls {
     private static RemoteTls ofFiles(Path certificates, Path key, @Nullable Path authorities, @Nullable Path revoked) {
         TlsFiles files = new TlsFiles(
                 requireNonNull(certificates, "certificates"), requireNonNull(key, "key"), authorities, revoked);
-        return new RemoteTls(files, authorities, null, authorities != null);
+        return new RemoteTls(files, authorities, null, authorities != null, false);
     }
 }

@@ -52,7 +52,9 @@ class RemoteTlsTest {
         TestCertificate own = host.equals("127.0.0.1") ? signer.issue(host) : signer.issueForHost(host);
         Path certificate = Files.writeString(Files.createTempFile(folder, "", ".crt"), own.certificatePem());
         Path key = Files.writeString(Files.createTempFile(folder, "", ".key"), own.keyPem());
-        return mutual ? RemoteTls.mutual(certificate, key, authority) : RemoteTls.serving(certificate, key);
+        return mutual
+                ? RemoteTls.mutual(certificate, key, authority)
+                : RemoteTls.serving(certificate, key).insecure();
     }
 
     private InetSocketAddress serve(RemoteTls tls) throws IOException {
@@ -74,6 +76,19 @@ class RemoteTlsTest {
         assertThatThrownBy(() -> clientOf(server).insecure().connect()).hasMessageContaining("TLS");
         assertThatThrownBy(() -> group.connect(server)).hasMessageContaining("secret");
         assertThat(propose(server, tls(TRUSTED, "client", true))).isEqualTo("1");
+    }
+
+    @Test
+    void aServerThatWouldAcceptAllClientsDoesNotStart() throws Exception {
+        TlsFiles files = requireNonNull(tls(TRUSTED, "127.0.0.1", true).files);
+        for (RemoteTls open : List.of(
+                RemoteTls.serving(files.certificates(), files.key()),
+                RemoteTls.ofContext(TlsCredentials.read(files).context(), false))) {
+            assertThatThrownBy(() -> serve(open)).hasMessageContainingAll("RemoteTls.mutual(", ".insecure()");
+            // The clients get their certificates before the servers.
+            assertThat(propose(serve(open.insecure()), tls(TRUSTED, "client", true)))
+                    .isNotEmpty();
+        }
     }
 
     @Test
@@ -169,7 +184,10 @@ class RemoteTlsTest {
     void unusableSettingsAreExplained() {
         Path missing = folder.resolve("missing.crt");
         assertThatThrownBy(() -> serve(RemoteTls.trusting(authority))).hasMessageContaining("needs a certificate");
-        assertThatThrownBy(() -> serve(RemoteTls.serving(missing, missing))).hasMessageContaining("missing.crt");
+        assertThatThrownBy(() -> serve(RemoteTls.serving(missing, missing).insecure()))
+                .hasMessageContaining("missing.crt");
+        assertThatThrownBy(RemoteTls.mutual(missing, missing, missing)::insecure)
+                .hasMessageContaining("no effect");
         assertThatThrownBy(() -> propose(group.serve(1), RemoteTls.serving(missing, missing)))
                 .hasMessageContaining("needs the authorities");
     }
