@@ -7,5 +7,6 @@ module io.jangada.session {
     exports io.jangada.session.internal to
             io.jangada.coordination,
             io.jangada.objects,
-            io.jangada.remote;
+            io.jangada.remote,
+            io.jangada.testkit;
 }

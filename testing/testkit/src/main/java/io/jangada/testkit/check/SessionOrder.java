@@ -22,6 +22,7 @@ public final class SessionOrder {
     private final LongUnaryOperator committedTerms;
     private final Set<LogPosition> upgrades = new HashSet<>();
     private long lastRestoreIndex;
+    private long lastExecutedIndex;
 
     /** For each call that has not taken effect, the indexes of the executed commands of its session, by serial. */
     private final Map<Long, TreeMap<Long, Long>> calls = new HashMap<>();
@@ -47,6 +48,12 @@ public final class SessionOrder {
                 .mapToLong(LogPosition::index);
     }
 
+    /** Returns whether the state of the group has used sessions, and the group has never committed an upgrade. */
+    public boolean lacksUpgrade() {
+        return lastExecutedIndex > lastRestoreIndex
+                && committedUpgrades().findAny().isEmpty();
+    }
+
     /** Records a call in a session. Returns whether the promise covers it. */
     public boolean called(Object session, long serial) {
         boolean covered = committedUpgrades().anyMatch(index -> index > lastRestoreIndex);
@@ -57,6 +64,7 @@ public final class SessionOrder {
     }
 
     void executed(long serial, long index) {
+        lastExecutedIndex = Math.max(lastExecutedIndex, index);
         TreeMap<Long, Long> indexes = calls.remove(serial);
         if (indexes == null) {
             return;

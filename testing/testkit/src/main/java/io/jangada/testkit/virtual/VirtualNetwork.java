@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The network between virtual processes. It always delays and reorders messages. After {@link #startFaults}, it also
@@ -35,6 +36,7 @@ public final class VirtualNetwork {
     private final Set<NodeId> muted = new HashSet<>();
     private final Map<NodeId, Long> extraDelayNanos = new HashMap<>();
     private Consumer<Message> observer = message -> {};
+    private Predicate<Message> dropped = message -> false;
     private double lossRate;
     private double repetitionRate;
     private long lost;
@@ -65,6 +67,7 @@ public final class VirtualNetwork {
     public void endFaults() {
         lossRate = 0;
         repetitionRate = 0;
+        dropped = message -> false;
     }
 
     /** Returns the number of single messages that were lost, without those on failed links. */
@@ -88,6 +91,11 @@ public final class VirtualNetwork {
     /** Drops all messages from an id. */
     public void mute(NodeId id) {
         muted.add(id);
+    }
+
+    /** Drops the messages that a filter selects, until {@link #endFaults}. */
+    public void drop(Predicate<Message> filter) {
+        dropped = filter;
     }
 
     /** Adds a delay to all messages to an id. */
@@ -180,7 +188,7 @@ public final class VirtualNetwork {
             }
             observer.accept(message);
             Endpoint peer = endpoints.get(message.to());
-            if (peer != null && peer.process.isAlive() && isOpen(id, peer.id)) {
+            if (peer != null && peer.process.isAlive() && isOpen(id, peer.id) && !dropped.test(message)) {
                 Runnable arrival = () -> peer.receive(group, message);
                 VirtualNetwork.this.send(id, peer.id, peer.process, arrival);
                 if (random.chance(repetitionRate)) {

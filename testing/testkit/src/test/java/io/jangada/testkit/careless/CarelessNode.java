@@ -278,8 +278,14 @@ final class CarelessNode extends VirtualNode {
 
     void propose(String command) {
         if (client != null) {
-            client.apply(command.getBytes(UTF_8))
-                    .whenComplete((result, failure) -> run.checks.commandEnded(command, result, failure));
+            List<String> state = lines;
+            client.apply(command.getBytes(UTF_8)).whenComplete((result, failure) -> {
+                run.checks.commandEnded(command, result, failure);
+                if (failure == null) {
+                    // A result can depend on all earlier commands of the member, so none of them may be lost either.
+                    run.checks.acknowledged.addAll(state.subList(0, state.indexOf(command) + 1));
+                }
+            });
         }
     }
 

@@ -69,6 +69,8 @@ final class CarelessRun {
     /** The step from which the members get a release that fails at commands which the previous one applies. */
     private final int badReleaseStep;
 
+    private final boolean outdatesAnswers;
+
     private long lastId = 3;
     private long linksChangedNanos;
     private int commands;
@@ -79,6 +81,7 @@ final class CarelessRun {
         random = new SimRandom(seed);
         releases = new SimRandom(~seed);
         badReleaseStep = seed % 3 == 0 ? releases.below(120) : NEVER;
+        outdatesAnswers = seed % 12 == 1;
         sessions = random.chance(0.5);
         hasFolders = seed % 8 != 0;
         kind = random.pick(List.of(0, 1, 2));
@@ -103,7 +106,7 @@ final class CarelessRun {
         if (sessions || has(Mistake.LIVE_FILE_IN_FOLDER) || has(Mistake.SYMBOLIC_LINK)) {
             mistakes.remove(Mistake.LIVE_FILE);
         }
-        if (badReleaseStep != NEVER) {
+        if (badReleaseStep != NEVER || outdatesAnswers) {
             mistakes.add(Mistake.POISON);
             mistakes.removeAll(Set.of(Mistake.PARTIAL_FIX, Mistake.TEMPORARY_FAILURE));
         }
@@ -163,12 +166,15 @@ final class CarelessRun {
             }
             requireService();
             network.startFaults();
+            if (outdatesAnswers) {
+                network.drop(new OutdatedAnswers(this)::loses);
+            }
             for (int step = 0; step < 150 && checks.violation.isEmpty(); step++) {
                 step(step);
             }
             network.endFaults();
             nodes.forEach(each -> network.heal(each.id));
-            linksChangedNanos = clock.now();
+            linksChangedNanos = Math.max(linksChangedNanos, clock.now());
             requireService();
             deploy();
             requireService();
@@ -212,6 +218,18 @@ final class CarelessRun {
         next.fixed = false;
         if (checks.acknowledged.stream().anyMatch(command -> command.startsWith("poison"))) {
             events.add("bad release after an acknowledgement");
+        }
+    }
+
+    /** Restarts a member with corrected code and sends it commands, while the survey cannot reach it. */
+    void correctOne(CarelessNode member, long silenceNanos) {
+        events.addAll(List.of("PARTIAL_FIX", "corrected after its answer"));
+        linksChangedNanos = clock.now() + silenceNanos;
+        member.fixed = true;
+        member.skipEntries = "";
+        member.restart();
+        for (int i = 0; i < 6; i++) {
+            clock.after(i * 50_000_000L, () -> member.propose("ok" + ++commands));
         }
     }
 
@@ -309,7 +327,7 @@ final class CarelessRun {
 
     private void disturb(CarelessNode chosen) {
         if (random.chance(0.3)) {
-            linksChangedNanos = clock.now();
+            linksChangedNanos = Math.max(linksChangedNanos, clock.now());
             boolean isolates = !network.isIsolated(chosen.id);
             nodes.forEach(each -> network.heal(each.id));
             if (isolates) {
@@ -320,7 +338,7 @@ final class CarelessRun {
         }
         // The member with corrected code can need a replacement, and a group survives the loss of only one.
         boolean dispensable = chosen == nodes.get(0) || !has(Mistake.PARTIAL_FIX) || !has(Mistake.POISON);
-        CarelessNode next = random.chance(0.2) && dispensable ? replace(chosen) : chosen;
+        CarelessNode next = random.chance(0.2) && dispensable && !outdatesAnswers ? replace(chosen) : chosen;
         next.close();
         if (next == nodes.get(0) && poisons > 0 && makes(Mistake.PARTIAL_FIX)) {
             next.fixed = true;

@@ -55,6 +55,7 @@ public class CarelessSimulationTest {
                     .containsAll(Stream.of(Mistake.values()).map(Mistake::name).toList())
                     .contains(
                             "hasty skip",
+                            "corrected after its answer",
                             "bad release after an acknowledgement",
                             "skip refused",
                             "skipped 1",

@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 
 /**
  * The last phase of a simulation, in which all nodes run that still have their data. Each member must catch up while
- * writes continue. Then the writes end, and all members must reach the same log, membership and state.
+ * writes continue, and sessions must get their upgrade. Then the writes end, and all members must reach the same log,
+ * membership and state.
  */
 final class Rest implements Ending.Phase {
     private final SimWorld world;
@@ -97,8 +98,24 @@ final class Rest implements Ending.Phase {
         if (!hasEachMemberCaughtUp()) {
             return "only " + caughtUp + " have caught up while writes continue";
         }
+        if (world.checks().sessionOrder().lacksUpgrade()) {
+            upgradeOneFollower();
+            return "the group has sessions, and no upgrade after which they keep the order";
+        }
         writes.stop();
         return probes.haveExecuted(quorums.members()) ? "" : "not every member has executed a command";
+    }
+
+    /** The leader stays, so it must ask the members again. It runs the current code whatever its number is. */
+    private void upgradeOneFollower() {
+        for (SimNode member : quorums.members()) {
+            if (!member.leads() && world.roster().runsLastRelease(member.id())) {
+                member.crash(false);
+                member.restart();
+                caughtUp.clear();
+                return;
+            }
+        }
     }
 
     private boolean hasEachMemberCaughtUp() {

@@ -44,6 +44,7 @@ final class SimSessions implements Proposer<String>, SessionClock {
     private final SimProposals proposals;
     private final Supplier<@Nullable ObservedProcess> anyProcess;
     private final List<Client> clients = new ArrayList<>();
+    private @Nullable ReopeningClient reopening;
     private int opening;
     private boolean stopped;
 
@@ -60,6 +61,9 @@ final class SimSessions implements Proposer<String>, SessionClock {
         clients.removeIf(client -> client.session().isOver());
         if (clients.size() + opening < SESSIONS) {
             open();
+        } else if (chance.chance(0.2)) {
+            reopening = reopening != null ? reopening : new ReopeningClient(world, proposals, this, drawOptions());
+            reopening.act();
         } else if (!clients.isEmpty() && chance.chance(0.03)) {
             chance.pick(clients).session().close();
         } else if (!clients.isEmpty()) {
@@ -103,6 +107,9 @@ final class SimSessions implements Proposer<String>, SessionClock {
     void stop() {
         stopped = true;
         clients.forEach(client -> client.session().close());
+        if (reopening != null) {
+            reopening.close();
+        }
     }
 
     /** The exception is the leader, because it runs the current code even with the number of the last release. */
@@ -115,14 +122,18 @@ final class SimSessions implements Proposer<String>, SessionClock {
         }
     }
 
-    private void open() {
+    private SessionOptions drawOptions() {
         long timeout = world.plan().timing().electionTimeoutMaxNanos();
-        SessionOptions options = new SessionOptions(
+        return new SessionOptions(
                 (int) chance.between(1, 6),
                 Duration.ofNanos(chance.between(timeout, 8 * timeout)),
                 Duration.ofNanos(chance.between(timeout / 10, timeout)),
                 Duration.ofNanos(timeout / 20),
                 Duration.ofNanos(timeout / 2));
+    }
+
+    private void open() {
+        SessionOptions options = drawOptions();
         opening++;
         ObservedProcess.then(world, Session.open(this, options, this), (session, failure) -> {
             opening--;
