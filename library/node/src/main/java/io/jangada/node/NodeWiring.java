@@ -22,7 +22,6 @@ import io.jangada.api.Timers;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Transport;
-import io.jangada.core.config.Options;
 import io.jangada.core.event.Effects;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.RepairResponse;
@@ -212,8 +211,7 @@ final class NodeWiring<R extends @Nullable Object> {
     }
 
     private static NodeConfig configFor(StateMachine<?> machine, NodeConfig given) {
-        Options options = given.raft().options().withEpochs(true);
-        return given.withRaft(given.raft().withOptions(options).withFreesSpace(UserCalls.freesSpace(machine)));
+        return given.withRaft(given.raft().withFreesSpace(UserCalls.freesSpace(machine)));
     }
 
     private NodeParts<R> loopWith(NodeConfig initial, CommandAdmission admission, long firstId) {

@@ -15,7 +15,6 @@ package io.jangada.core.config;
  * @param earlyStart whether a starting node may stand for election before a full election timeout has passed. Do not
  *     use it if connections are made only after the start: commands that are forwarded to such an early leader may get
  *     lost, so that their outcome is unknown
- * @param startsEpochs whether a recovered or restored group accepts commands only in a new epoch. The node sets it
  */
 public record Options(
         boolean forwardProposals,
@@ -23,9 +22,8 @@ public record Options(
         int clockDriftPercent,
         int promotionRounds,
         long incarnation,
-        boolean earlyStart,
-        boolean startsEpochs) {
-    public static final Options DEFAULT = new Options(true, false, 10, 10, 0, false, false);
+        boolean earlyStart) {
+    public static final Options DEFAULT = new Options(true, false, 10, 10, 0, false);
 
     public Options {
         if (clockDriftPercent < 0 || clockDriftPercent > 50) {
@@ -38,33 +36,23 @@ public record Options(
     }
 
     public Options withForwarding(boolean forward) {
-        return new Options(
-                forward, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart, startsEpochs);
+        return new Options(forward, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart);
     }
 
     public Options withLeaseReads(boolean allowed) {
-        return new Options(
-                forwardProposals, allowed, clockDriftPercent, promotionRounds, incarnation, earlyStart, startsEpochs);
+        return new Options(forwardProposals, allowed, clockDriftPercent, promotionRounds, incarnation, earlyStart);
     }
 
     /** Returns a copy with another {@link #clockDriftPercent}, from 0 to 50. */
     public Options withClockDriftPercent(int percent) {
-        return new Options(
-                forwardProposals, leaseReads, percent, promotionRounds, incarnation, earlyStart, startsEpochs);
+        return new Options(forwardProposals, leaseReads, percent, promotionRounds, incarnation, earlyStart);
     }
 
     public Options withIncarnation(long number) {
-        return new Options(
-                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, number, earlyStart, startsEpochs);
+        return new Options(forwardProposals, leaseReads, clockDriftPercent, promotionRounds, number, earlyStart);
     }
 
     public Options withEarlyStart(boolean early) {
-        return new Options(
-                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, early, startsEpochs);
-    }
-
-    public Options withEpochs(boolean starts) {
-        return new Options(
-                forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, earlyStart, starts);
+        return new Options(forwardProposals, leaseReads, clockDriftPercent, promotionRounds, incarnation, early);
     }
 }

@@ -11,7 +11,6 @@ import io.jangada.core.log.WriteStream;
 import io.jangada.core.membership.Epochs;
 import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.membership.MembershipLog;
-import io.jangada.core.membership.Succession;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.RepairResponse;
@@ -189,17 +188,12 @@ final class Context {
                 && log.lastIndex() > 0
                 && log.lastIndex() == log.snapshotIndex()
                 && hardState.equals(new HardState(log.lastTerm(), NodeId.NONE));
-        return Math.max(term() + 1, recovered || restored ? log.lastTerm() + skippedTerms(log.lastTerm()) : 0);
-    }
-
-    /** Returns the terms that a recovered or restored group skips after an entry of this term. */
-    long skippedTerms(long lastTerm) {
-        return config.options().startsEpochs() ? Epochs.skippedTerms(lastTerm) : Succession.SKIPPED_TERMS;
+        return Math.max(term() + 1, recovered || restored ? log.lastTerm() + Epochs.skippedTerms(log.lastTerm()) : 0);
     }
 
     /** Returns whether the group was recovered or restored, and this node has not entered the new epoch. */
     boolean awaitsEpoch() {
-        return config.options().startsEpochs() && Epochs.awaits(snapshotTerm(), log.lastTerm());
+        return Epochs.awaits(snapshotTerm(), log.lastTerm());
     }
 
     private long snapshotTerm() {

@@ -4,6 +4,7 @@ import io.jangada.core.election.VoteRules;
 import io.jangada.core.event.Event;
 import io.jangada.core.event.Proposal;
 import io.jangada.core.event.Refusal;
+import io.jangada.core.membership.Epochs;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ForwardRequest;
@@ -88,7 +89,7 @@ abstract sealed class NonLeader extends ActiveRole permits Follower, AbstractCan
     @Override
     public final void onBootstrap(Event.Bootstrap event) {
         SnapshotMeta state = event.state();
-        long lostTerm = state == null ? 0 : state.term() + context.skippedTerms(state.term());
+        long lostTerm = state == null ? 0 : state.term() + Epochs.skippedTerms(state.term());
         transitions.toFollowerInTerm(Math.max(context.term(), lostTerm) + 1, NodeId.NONE);
         if (state == null) {
             context.append(Entry.membership(context.log.lastIndex() + 1, context.term(), event.members()));

@@ -114,8 +114,7 @@ final class GroupOptions {
                 (int) value("drift", 10),
                 (int) value("rounds", 10),
                 value("folders", 0) == 0 ? 0 : self.value() * 100 + wiped,
-                true,
-                false);
+                true);
         Membership membership = joins ? Membership.NONE : membership();
         Timing timing = isExplored() ? CoreGroup.EXPLORED_TIMING : CoreGroup.TIMING;
         return new RaftConfig(self, membership, timing, limits, snapshots, options);

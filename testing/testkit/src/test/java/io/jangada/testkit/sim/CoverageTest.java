@@ -56,8 +56,6 @@ class CoverageTest {
 
     private static List<String> missing(Coverage coverage) {
         List<String> missing = new ArrayList<>(coverage.missingOptions(RaftConfig.class));
-        // The node sets it from the state machine. The simulation of servers has the other value.
-        missing.remove("Options.startsEpochs");
         missing.addAll(coverage.missingMethods(RaftHost.class));
         // The OperatorSimulation of jangada-admin draws it.
         missing.remove("RaftHost.discard(GroupId)");

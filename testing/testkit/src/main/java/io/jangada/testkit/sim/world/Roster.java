@@ -119,8 +119,7 @@ public final class Roster {
                 plan.operations().clockDriftPercent(),
                 promotionRounds,
                 incarnation,
-                plan.has(Activity.EARLY_START),
-                true);
+                plan.has(Activity.EARLY_START));
     }
 
     /** Returns whether a node has the number of the last release. It runs the current code anyway. */
