@@ -25,7 +25,8 @@ public interface CommandContext {
 
     /**
      * Stores a copy of a registered command, which the leader runs once, at this time or later. It replaces a scheduled
-     * command with the same name. If the command throws an exception, the leader logs that and removes it.
+     * command with the same name. If the command throws an exception, the leader logs that and removes it. After an
+     * {@link Error}, such as a full heap, it runs again later.
      *
      * @param name at most 1,024 characters
      * @throws IllegalArgumentException if the command is not registered or cannot be stored

@@ -160,7 +160,7 @@ final class ObjectModel<S> {
         } catch (UnstorableException e) {
             return CommandEffect.rejected(e.getMessage());
         } catch (Throwable e) {
-            return CommandEffect.none(ObjectReplies.failed(e));
+            return CommandEffect.thrown(ObjectReplies.failed(e), e);
         } finally {
             RUNNING.remove();
         }

@@ -7,6 +7,7 @@ import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
+import io.jangada.core.config.Limits;
 import io.jangada.objects.outcome.BackupConversion;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.GuardedTasks;
@@ -221,8 +222,9 @@ public final class Replicated<S> implements AutoCloseable {
         }
 
         /**
-         * Sets the size above which the leader rejects commands that enlarge the state: a quarter of its heap by
-         * default. Each row counts with its key, its JSON and 128 bytes.
+         * Sets the limit for all that a snapshot holds: a quarter of the leader's heap by default. A quarter of the
+         * limit, and at most 64 MiB, is reserved for calls and their results. If rows and events fill the rest, the
+         * leader rejects commands that enlarge them. Each row counts with its key, its JSON and 128 bytes.
          */
         public Builder<S> maxStateBytes(long bytes) {
             bounds = new TransactionRunner.Bounds(bounds.commandTime(), bytes);
@@ -324,6 +326,9 @@ public final class Replicated<S> implements AutoCloseable {
         private RaftNode<SessionReply<byte[]>> startNode(StateMachine<SessionReply<byte[]>> machine, ModeCheck mode)
                 throws IOException {
             Jangada<SessionReply<byte[]>> node = Jangada.builder(machine);
+            // While a member installs a snapshot, it holds two states, the tail of the log, and as much to apply.
+            long tailBytes = Math.min(Limits.DEFAULT.maxTailBytes(), Runtime.getRuntime().maxMemory() / 16);
+            node.limits(Limits.DEFAULT.withMaxTailBytes(tailBytes));
             nodeSettings.accept(node);
             return mode.checked(node.start());
         }

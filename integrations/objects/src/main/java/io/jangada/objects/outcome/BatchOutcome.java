@@ -26,7 +26,7 @@ record BatchOutcome(
     /**
      * The part of the latest outcome that stays in the state.
      *
-     * @param running the command that the leader runs next, if an earlier leader may have run it too; or empty
+     * @param running the announcements of {@link InheritedWork}, or empty
      */
     record Head(Id id, long timeMillis, String running) {
         static final Head FIRST = new Head(new Id(0, 0), 0, "");

@@ -76,7 +76,7 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
 
     @Override
     public synchronized void applied(BatchOutcome outcome) {
-        if (outcome.changes().isEmpty()) {
+        if (outcome.changes().stream().allMatch(change -> change.table().equals(StateLimit.TABLE))) {
             return;
         }
         for (TableSet.Change change : outcome.changes()) {

@@ -13,14 +13,47 @@ public final class CommandEffect {
     static final byte REJECTED = 'X';
     static final byte OVERLOADED = 'O';
 
+    private static final int MAX_CAUSES = 16;
+
+    /** What another run of a failed command could do to the leader. It decides the pause of a timer. */
+    enum Harm {
+        NONE,
+        MAY_STALL,
+        MAY_END_JVM
+    }
+
     final byte[] reply;
     final List<TableSet.Change> changes;
     final List<byte[]> events;
+    final Harm harm;
 
     public CommandEffect(byte[] reply, List<TableSet.Change> changes, List<byte[]> events) {
+        this(reply, changes, events, Harm.NONE);
+    }
+
+    private CommandEffect(byte[] reply, List<TableSet.Change> changes, List<byte[]> events, Harm harm) {
         this.reply = reply;
         this.changes = changes;
         this.events = events;
+        this.harm = harm;
+    }
+
+    /** Returns the effect of a command that has thrown. An error, such as a full heap, is no decision of its code. */
+    public static CommandEffect thrown(byte[] reply, Throwable why) {
+        return none(reply).harming(hasError(why) ? Harm.MAY_STALL : Harm.NONE);
+    }
+
+    /** Futures and reflection wrap errors. */
+    private static boolean hasError(Throwable why) {
+        try {
+            Throwable cause = why;
+            for (int left = MAX_CAUSES; left > 0 && cause != null && !(cause instanceof Error); left--) {
+                cause = cause.getCause();
+            }
+            return cause instanceof Error;
+        } catch (Throwable e) {
+            return true; // The method getCause is user code too.
+        }
     }
 
     /** Returns the effect of a command that has failed with this reply. */
@@ -35,6 +68,19 @@ public final class CommandEffect {
 
     static byte[] reply(byte kind, String text) {
         return ("1" + (char) kind + text).getBytes(StandardCharsets.UTF_8);
+    }
+
+    CommandEffect harming(Harm possible) {
+        return new CommandEffect(reply, changes, events, possible);
+    }
+
+    /** Returns the size with which its events count towards limits. */
+    long eventBytes() {
+        long bytes = 0;
+        for (byte[] event : events) {
+            bytes += Long.BYTES + RowMap.costOf("", event);
+        }
+        return bytes;
     }
 
     byte kind() {

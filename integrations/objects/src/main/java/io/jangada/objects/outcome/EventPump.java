@@ -63,6 +63,11 @@ public final class EventPump {
     /** Delivers events during this term. */
     public void lead(Leadership<?> term) {
         leadership = term;
+        // A follower would hold these events in addition to two states while it installs a snapshot.
+        term.ended().thenRun(() -> {
+            unknownInQueue = RowMap.EMPTY;
+            unknownAside = RowMap.EMPTY;
+        });
         wake();
     }
 
@@ -125,7 +130,7 @@ public final class EventPump {
         Set<Map.Entry<String, byte[]>> events = queue.rows().entrySet();
         if (events.isEmpty() || known.test(queue.rows().first())) {
             return deliver(queue, term);
-        } else if (queue.bytes() < TransactionRunner.MAX_EVENT_BYTES
+        } else if (queue.bytes() < StateLimit.MAX_EVENT_BYTES
                 && events.stream().noneMatch(known)) {
             unknownInQueue = queue;
             return CompletableFuture.completedFuture(queue);

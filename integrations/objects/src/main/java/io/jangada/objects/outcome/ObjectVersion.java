@@ -19,7 +19,6 @@ public final class ObjectVersion implements StateSnapshot {
     static final ObjectVersion EMPTY = initial(TableSet.EMPTY, Map.of(), 1);
 
     private static final long LOST_NUMBERS = 1_000_000_000;
-    private static final long MAX_REPLY_BYTES = 32 << 20;
     private static final long REPLY_LIFE_MILLIS = 600_000;
 
     /** Numbered rows, and the highest number so far. */
@@ -167,20 +166,27 @@ public final class ObjectVersion implements StateSnapshot {
             open = open.minus(number);
             lastAnswered = number;
         }
-        RowMap recent = lastAnswered == 0 ? replies : replies.with(RowMap.keyOf(lastAnswered), outcome.replyRow());
-        while (recent.rows().size() > 1) {
-            Map.Entry<String, byte[]> oldest = recent.rows().first();
-            long ageMillis = nowMillis - ByteBuffer.wrap(oldest.getValue()).getLong();
-            if (recent.bytes() <= MAX_REPLY_BYTES && ageMillis <= REPLY_LIFE_MILLIS) {
-                break;
-            }
-            recent = recent.with(oldest.getKey(), null);
-        }
         Series emitted = events;
         for (byte[] event : outcome.events()) {
             emitted = emitted.plus(nowMillis * NUMBERS_PER_MILLI, event);
         }
-        return new ObjectVersion(outcome.head(), open, recent, emitted, aside, data.with(outcome.changes()));
+        RowMap recent = lastAnswered == 0 ? replies : replies.with(RowMap.keyOf(lastAnswered), outcome.replyRow());
+        return new ObjectVersion(outcome.head(), open, recent, emitted, aside, data.with(outcome.changes()))
+                .withoutOldReplies();
+    }
+
+    private ObjectVersion withoutOldReplies() {
+        long maxBytes = StateLimit.maxReplyBytes(this);
+        RowMap recent = replies;
+        while (recent.rows().size() > 1) {
+            Map.Entry<String, byte[]> oldest = recent.rows().first();
+            long ageMillis = head.timeMillis() - ByteBuffer.wrap(oldest.getValue()).getLong();
+            if (recent.bytes() <= maxBytes && ageMillis <= REPLY_LIFE_MILLIS) {
+                break;
+            }
+            recent = recent.with(oldest.getKey(), null);
+        }
+        return new ObjectVersion(head, requests, recent, events, aside, data);
     }
 
     /** Returns the reply to a request, or null if it is open or its reply has been discarded. */

@@ -12,6 +12,9 @@ final class OutcomeBuilder {
     /** The ids of the commands. */
     final List<String> commands = new ArrayList<>();
 
+    /** The size with which the events count towards limits. */
+    long eventBytes;
+
     private final Map<Address, TableSet.Change> changes = new LinkedHashMap<>();
     private final List<byte[]> events = new ArrayList<>();
     private final Map<Long, byte[]> replies = new LinkedHashMap<>();
@@ -21,13 +24,19 @@ final class OutcomeBuilder {
     void add(String id, long number, CommandEffect effect) {
         commands.add(id);
         bytes += effect.size();
-        for (TableSet.Change change : effect.changes) {
-            TableSet.Change replaced = changes.put(new Address(change.table(), change.key()), change);
-            bytes -= replaced == null ? 0 : replaced.size();
-        }
+        change(effect.changes);
+        eventBytes += effect.eventBytes();
         events.addAll(effect.events);
         if (number != 0) {
             replies.put(number, effect.reply);
+        }
+    }
+
+    /** Adds changes, without counting them. */
+    void change(List<TableSet.Change> added) {
+        for (TableSet.Change change : added) {
+            TableSet.Change replaced = changes.put(new Address(change.table(), change.key()), change);
+            bytes -= replaced == null ? 0 : replaced.size();
         }
     }
 

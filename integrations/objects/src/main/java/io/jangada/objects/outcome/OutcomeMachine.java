@@ -46,7 +46,9 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     /** The reply that has the number of a request. */
     static final byte ACCEPTED = '#';
 
-    private static final long MAX_REQUEST_BYTES = 32 << 20;
+    /** The memory of a session without its results. */
+    private static final int SESSION_BYTES = 256;
+
     private static final SessionReply<byte[]> APPLIED = new SessionReply.Done<>(new byte[] {1}, false);
     private static final SessionReply<byte[]> IGNORED = new SessionReply.Done<>(new byte[] {0}, false);
 
@@ -70,10 +72,22 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     private final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(new Requests(), ResultCodec.BYTES);
     private volatile ObjectVersion version = ObjectVersion.EMPTY;
     private volatile TermStart termStart = new TermStart(0, 0);
+    private volatile long sessionBytes;
+    private volatile boolean upgraded;
 
     /** Returns the latest version. Thread-safe. */
     public ObjectVersion version() {
         return version;
+    }
+
+    /** Returns the size of the sessions and their results after the latest batch of entries. Thread-safe. */
+    long sessionBytes() {
+        return sessionBytes;
+    }
+
+    /** Returns whether the state records that no member runs 0.7.0, which then refuses it. Thread-safe. */
+    boolean isUpgraded() {
+        return upgraded;
     }
 
     /** Returns the highest request number from before this term, which must be the current one. Thread-safe. */
@@ -199,6 +213,12 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     @Override
     public void batchApplied(long index) {
         sessions.batchApplied(index);
+        changed();
+    }
+
+    private void changed() {
+        sessionBytes = (long) SESSION_BYTES * sessions.sessionCount() + sessions.resultBytes();
+        upgraded = sessions.keepsOrder();
         observers.forEach(Observer::changed);
     }
 
@@ -221,7 +241,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     public void restore(long index, long term, InputStream snapshot) throws IOException {
         sessions.restore(index, term, snapshot);
         observers.forEach(Observer::restored);
-        observers.forEach(Observer::changed);
+        changed();
     }
 
     /** The part inside the sessions. */
@@ -245,10 +265,11 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
                 return CommandEffect.reply(CommandEffect.RESULT, Boolean.toString(exists));
             } else if (kind != COMMAND && kind != LISTENER_COMMAND) {
                 throw otherFormat(request);
-            } else if (version.requests.map().bytes() >= MAX_REQUEST_BYTES) {
+            } else if (version.requests.map().bytes() >= StateLimit.maxRequestBytes(version)) {
+                // The sessions count the length of this text, so it must be the same in all releases.
                 return CommandEffect.reply(
                         CommandEffect.OVERLOADED,
-                        "32 MiB of commands wait for the leader, and this one had no effect. Send fewer at once");
+                        "Too many commands wait for the leader, and this call had no effect. Send fewer at once");
             }
             if (term != termStart.term) {
                 termStart = new TermStart(term, version.requests.last());

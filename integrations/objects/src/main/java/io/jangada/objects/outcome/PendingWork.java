@@ -2,6 +2,7 @@ package io.jangada.objects.outcome;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.objects.outcome.CommandEffect.Harm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,23 +15,25 @@ final class PendingWork {
     private static final Logger LOG = LoggerFactory.getLogger(PendingWork.class);
     private static final long MIN_POSTPONEMENT_MILLIS = 1_000;
     private static final long MAX_POSTPONEMENT_MILLIS = 60_000;
+    private static final long MIN_SUSPECT_MILLIS = 10_000;
+    private static final int SUSPECT_FACTOR = 10;
 
-    /** The same on all members. */
+    /** The same on all members. The ids of one kind rise in the order in which its commands run. */
     final String id;
 
     /** The number of the request, or 0 for a timer. */
     final long number;
 
     final long dueMillis;
-    final byte[] request;
+    private final byte[] row;
     private final String timer;
     private final long plannedMillis;
 
-    private PendingWork(String id, long number, long dueMillis, byte[] request, String timer, long plannedMillis) {
+    private PendingWork(String id, long number, long dueMillis, byte[] row, String timer, long plannedMillis) {
         this.id = id;
         this.number = number;
         this.dueMillis = dueMillis;
-        this.request = request;
+        this.row = row;
         this.timer = timer;
         this.plannedMillis = plannedMillis;
     }
@@ -46,20 +49,30 @@ final class PendingWork {
                 "R" + row.getKey(), number, number / ObjectVersion.NUMBERS_PER_MILLI, row.getValue(), "", 0);
     }
 
-    /** Returns the time of the first timer, or the largest value. */
-    static long firstTimerMillis(TableSet data) {
-        RowMap index = data.table(TimerRows.BY_TIME);
-        return index.rows().isEmpty()
-                ? Long.MAX_VALUE
-                : RowMap.numberOf(index.rows().first().getKey());
+    /** Returns the timer that is due first, or null. */
+    static @Nullable PendingWork firstTimer(TableSet data) {
+        Map.Entry<String, byte[]> first = data.table(TimerRows.BY_TIME).rows().at(0);
+        return first == null ? null : timerAt(data, first.getKey());
     }
 
-    static PendingWork firstTimer(TableSet data) {
-        String key = data.table(TimerRows.BY_TIME).rows().first().getKey();
+    /** Returns the timer with this key in the index by time. */
+    static PendingWork timerAt(TableSet data, String key) {
         String name = key.substring(Long.BYTES);
         byte[] row = requireNonNull(data.table(TimerRows.BY_NAME).rows().get(name));
-        return new PendingWork(
-                "T" + key, 0, RowMap.numberOf(key), TimerRows.requestOf(row), name, TimerRows.plannedMillisOf(row));
+        return new PendingWork("T" + key, 0, RowMap.numberOf(key), row, name, TimerRows.plannedMillisOf(row));
+    }
+
+    byte[] request() {
+        return number == 0 ? TimerRows.requestOf(row) : row;
+    }
+
+    boolean isOfListener() {
+        return number != 0 && row[1] == OutcomeMachine.LISTENER_COMMAND;
+    }
+
+    /** Returns whether this is a timer whose latest run may have ended a JVM. */
+    boolean isSuspect() {
+        return plannedMillis > dueMillis;
     }
 
     /**
@@ -78,24 +91,32 @@ final class PendingWork {
 
     /**
      * Adds the removal of the timer to an effect. A rejected timer is postponed instead, because another release or
-     * more free space may let it run. The pause doubles each time.
-     *
-     * @param harmful whether the command may hang or end the JVM. Its pause then has no limit
+     * more free space may let it run. So is a timer that had an error.
      */
-    CommandEffect completed(CommandEffect effect, TableSet data, long nowMillis, boolean harmful) {
+    CommandEffect completed(CommandEffect effect, TableSet data, long nowMillis) {
         if (number != 0) {
             return effect;
         }
         List<TableSet.Change> changes = new ArrayList<>(TimerRows.cancel(data, timer));
         changes.addAll(effect.changes);
-        if (effect.kind() == CommandEffect.FAILED) {
+        if (effect.kind() == CommandEffect.FAILED && effect.harm == Harm.NONE) {
             LOG.warn("The scheduled command \"{}\" has thrown an exception, and is removed: {}", timer, effect.text());
         } else if (effect.kind() != CommandEffect.RESULT) {
-            long pauseMillis = Math.max(MIN_POSTPONEMENT_MILLIS, 2 * (dueMillis - plannedMillis));
-            pauseMillis = harmful ? pauseMillis : Math.min(pauseMillis, MAX_POSTPONEMENT_MILLIS);
+            long pauseMillis = nextPauseMillis(effect.harm);
             LOG.warn("The scheduled command \"{}\" runs again in {} ms. {}", timer, pauseMillis, effect.text());
-            changes = TimerRows.schedule(data, timer, nowMillis + pauseMillis, nowMillis, request);
+            long planned = effect.harm == Harm.MAY_END_JVM ? nowMillis + 2 * pauseMillis : nowMillis;
+            changes = TimerRows.schedule(data, timer, nowMillis + pauseMillis, planned, request());
         }
         return new CommandEffect(new byte[0], changes, effect.events);
+    }
+
+    private long nextPauseMillis(Harm harm) {
+        long lastMillis = Math.abs(dueMillis - plannedMillis);
+        long doubledMillis = Math.max(MIN_POSTPONEMENT_MILLIS, 2 * lastMillis);
+        return switch (harm) {
+            case NONE -> Math.min(doubledMillis, MAX_POSTPONEMENT_MILLIS);
+            case MAY_STALL -> doubledMillis;
+            case MAY_END_JVM -> isSuspect() ? SUSPECT_FACTOR * lastMillis : MIN_SUSPECT_MILLIS;
+        };
     }
 }

@@ -27,7 +27,7 @@ public final class TimerRows {
     /**
      * Returns the changes that add or replace a timer.
      *
-     * @param plannedMillis the start of the pause if the timer is postponed, otherwise {@code dueMillis}
+     * @param plannedMillis {@code dueMillis} minus the pause of a postponed timer, or plus that of a suspect one
      */
     public static List<TableSet.Change> schedule(
             TableSet data, String name, long dueMillis, long plannedMillis, byte[] request) {

@@ -2,6 +2,7 @@ package io.jangada.objects.outcome;
 
 import io.jangada.api.Leadership;
 import io.jangada.api.error.CommandTooLargeException;
+import io.jangada.objects.outcome.CommandEffect.Harm;
 import io.jangada.session.SessionReply;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,14 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransactionRunner {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
-    static final long MAX_EVENT_BYTES = 32 << 20;
     private static final int MAX_BATCH_COMMANDS = 256;
-    /**
-     * If the time of the group is earlier than that of the last command by at most this much, commands keep the later
-     * time. If the difference is larger, they get the time of the group.
-     */
-    private static final long MAX_SKEW_MILLIS = 60_000;
-
     private static final int MAX_IN_FLIGHT = 8;
 
     /** With this many outcomes in flight, only a full batch is proposed. */
@@ -45,7 +39,7 @@ public final class TransactionRunner {
         CommandEffect run(byte[] request, UserCall call, long nowMillis);
     }
 
-    /** The time limit of a command, and the size up to which the data may grow. */
+    /** The time limit of a command, and the size up to which the state may grow. */
     public record Bounds(Duration commandTime, long stateBytes) {
         public static final Bounds DEFAULT =
                 new Bounds(Duration.ofSeconds(5), Runtime.getRuntime().maxMemory() / 4);
@@ -70,15 +64,9 @@ public final class TransactionRunner {
     private final Duration deadline;
     private final Surroundings surroundings;
     private final InheritedWork inherited;
-    private final Supplier<CompletableFuture<Instant>> groupTime;
-
-    /** The request for the time of the group while the runner waits for it. */
-    private @Nullable CompletableFuture<Instant> timeRequest;
-
-    /** The time of the group at the latest search for work, and the monotonic clock at that moment. */
-    private long clockMillis;
-
-    private long clockNanos;
+    private final WorkTurns turns = new WorkTurns();
+    private final CommandClock clock;
+    private final StateLimit limit;
 
     /** The data after all proposed outcomes and the batch. */
     private TableSet data = TableSet.EMPTY;
@@ -89,7 +77,6 @@ public final class TransactionRunner {
     private OutcomeBuilder batch = new OutcomeBuilder();
     private long lastRequest;
     private long lastSequence;
-    private long timeMillis;
     private int inFlight;
     private long maxBatchBytes = 256 << 10;
 
@@ -121,7 +108,8 @@ public final class TransactionRunner {
         this.bounds = bounds;
         this.deadline = deadline;
         this.surroundings = surroundings;
-        this.groupTime = groupTime;
+        this.clock = new CommandClock(groupTime, surroundings.clock());
+        this.limit = new StateLimit(machine, bounds.stateBytes);
         this.inherited = new InheritedWork(machine, leadership.term());
     }
 
@@ -135,7 +123,7 @@ public final class TransactionRunner {
 
     private void work() {
         for (Running next = next(); next != null; next = next()) {
-            CommandEffect effect = program.run(next.work.request, next.call, next.nowMillis);
+            CommandEffect effect = program.run(next.work.request(), next.call, next.nowMillis);
             next.call.end();
             if (!finish(next, effect)) {
                 return;
@@ -150,41 +138,31 @@ public final class TransactionRunner {
                 data = committed.data();
                 head = committed.head;
                 lastRequest = 0;
+                limit.uncommittedEventBytes = 0;
+                inherited.resetTo(head.running());
             }
-            PendingWork work = PendingWork.requestAfter(committed, lastRequest);
-            long timerMillis = PendingWork.firstTimerMillis(data);
-            if ((work == null && timerMillis == Long.MAX_VALUE) || !readTime()) {
-                break;
-            }
-            if (timerMillis != Long.MAX_VALUE && (work == null || !inherited.wasRunning(work))) {
-                // The announced command is first, because the next outcome replaces the announcement.
-                PendingWork timer = PendingWork.firstTimer(data);
-                boolean isNext = timerMillis <= clockMillis && (work == null || timerMillis <= work.dueMillis);
-                work = isNext || inherited.wasRunning(timer) ? timer : work;
-            }
+            PendingWork work = choose(committed);
             if (work == null) {
-                setAlarm(timerMillis);
                 break;
+            } else if (inherited.wasRunning(work)) {
+                add(work, CommandEffect.rejected(InheritedWork.REASON).harming(Harm.MAY_END_JVM));
             } else if (refusal != null && refusal.id.equals(work.id)) {
-                add(work, CommandEffect.rejected(refusal.reason), true);
-            } else if (work.waitedMillis(committed, clockMillis) > deadline.toMillis()) {
+                add(work, CommandEffect.rejected(refusal.reason).harming(Harm.MAY_STALL));
+            } else if (work.waitedMillis(committed, clock.groupMillis) > deadline.toMillis()) {
                 String reason = "The command has waited for more than " + deadline.toMillis()
                         + " ms, and had no effect. Look for slow commands in the log of the leader, or send fewer";
-                add(work, CommandEffect.none(CommandEffect.reply(CommandEffect.OVERLOADED, reason)), false);
-            } else if (inherited.wasRunning(work)) {
-                add(work, CommandEffect.rejected(InheritedWork.REASON), true);
-            } else if (inherited.contains(work)
-                    && (inFlight > 0 || !head.running().equals(work.id))) {
-                if (!head.running().equals(work.id)) {
-                    propose(work.id);
-                }
+                add(work, CommandEffect.none(CommandEffect.reply(CommandEffect.OVERLOADED, reason)));
+            } else if (inherited.contains(work) && !InheritedWork.isIn(inherited.running(), work)) {
+                inherited.announce(work, committed, data);
+                propose();
+            } else if (inherited.contains(work) && !InheritedWork.isIn(committed.head.running(), work)) {
                 break;
             } else {
-                inherited.count();
+                inherited.count(work);
                 running = new Running(
                         work,
                         new UserCall(work.input(data), surroundings.clock().nanoTime()),
-                        timeMillis);
+                        clock.commandMillis);
                 tickLater();
                 return running;
             }
@@ -196,24 +174,27 @@ public final class TransactionRunner {
         return null;
     }
 
-    /** Returns false if the time of the group is unknown. The runner then wakes at the end of the request. */
-    private boolean readTime() {
-        if (timeRequest != null && !timeRequest.isDone()) {
-            return false;
+    /** Returns the next command, or null. The runner wakes when the time is known, and when a timer is due. */
+    private @Nullable PendingWork choose(ObjectVersion committed) {
+        PendingWork request = PendingWork.requestAfter(committed, lastRequest);
+        PendingWork timer = PendingWork.firstTimer(data);
+        inherited.trim(request, timer);
+        if (request != null || timer != null) {
+            if (!clock.read(head.timeMillis(), this::wake)) {
+                return null;
+            }
+            inherited.timeIs(clock.groupMillis);
         }
-        CompletableFuture<Instant> request = groupTime.get();
-        if (!request.isDone() || request.isCompletedExceptionally()) {
-            timeRequest = request;
-            request.whenComplete(
-                    (time, failure) -> surroundings.clock().after(failure == null ? 0 : RETRY_NANOS, this::wake));
-            return false;
+        // These are first, so that no command can schedule a timer among the announced ones.
+        if (inherited.wasRunning(request) || inherited.wasRunning(timer)) {
+            return inherited.wasRunning(request) ? request : timer;
         }
-        clockMillis = request.join().toEpochMilli();
-        clockNanos = surroundings.clock().nanoTime();
-        inherited.timeIs(clockMillis);
-        long latestMillis = Math.max(timeMillis, head.timeMillis());
-        timeMillis = latestMillis - clockMillis > MAX_SKEW_MILLIS ? clockMillis : Math.max(clockMillis, latestMillis);
-        return true;
+        PendingWork due = timer != null && timer.dueMillis <= clock.groupMillis ? timer : null;
+        PendingWork work = turns.choose(request, due, surroundings.clock().nanoTime());
+        if (work == null && timer != null) {
+            setAlarm(timer.dueMillis);
+        }
+        return work;
     }
 
     /** Returns false if the call was abandoned. Another thread has then taken over. */
@@ -222,42 +203,22 @@ public final class TransactionRunner {
             return false;
         }
         running = null;
-        add(ended.work, withinLimits(ended.work, effect), false);
+        add(ended.work, limit.check(ended.work, effect, data));
         return true;
     }
 
-    private CommandEffect withinLimits(PendingWork work, CommandEffect effect) {
-        boolean ofListener = work.request[1] == OutcomeMachine.LISTENER_COMMAND;
-        if (!effect.events.isEmpty() && machine.version().events().bytes() >= (ofListener ? 2 : 1) * MAX_EVENT_BYTES) {
-            return CommandEffect.none(CommandEffect.reply(
-                    CommandEffect.OVERLOADED,
-                    "The backlog of events is full, and the command had no effect. Check the listener, whose errors are"
-                            + " in the log of the leader, or drop an event with Replicated.dropEvent"));
-        }
-        // The size of the changes is an upper limit for the growth, so most commands need no exact size.
-        if (data.bytes() + effect.size() + effect.changes.size() * RowMap.costOf("", effect.reply)
-                > bounds.stateBytes) {
-            long bytes = work.input(data).with(effect.changes).bytes();
-            if (bytes > bounds.stateBytes && bytes > data.bytes()) {
-                return CommandEffect.rejected("The state would have " + bytes + " bytes, and maxStateBytes is "
-                        + bounds.stateBytes + ". Remove rows, or raise that limit and the heap of all members");
-            }
-        }
-        return effect;
-    }
-
-    private void add(PendingWork work, CommandEffect ran, boolean harmful) {
+    private void add(PendingWork work, CommandEffect ran) {
         if (recovering) {
             return;
         }
-        long nowMillis =
-                clockMillis + TimeUnit.NANOSECONDS.toMillis(surroundings.clock().nanoTime() - clockNanos);
-        CommandEffect effect = work.completed(ran, data, nowMillis, harmful);
+        // A postponed timer must leave the announced range, also if the clock was set back.
+        CommandEffect effect = work.completed(ran, data, Math.max(clock.nowMillis(), inherited.announcedMillis()));
         if (batch.bytes() + effect.size() > maxBatchBytes) {
             flush();
         }
         data = data.with(effect.changes);
         lastRequest = Math.max(lastRequest, work.number);
+        limit.uncommittedEventBytes += effect.eventBytes();
         batch.add(work.id, work.number, effect);
         if (batch.commands.size() >= MAX_BATCH_COMMANDS || batch.bytes() > maxBatchBytes) {
             flush();
@@ -266,25 +227,30 @@ public final class TransactionRunner {
 
     private void flush() {
         if (!batch.commands.isEmpty()) {
-            propose("");
+            propose();
         }
     }
 
-    /** @param runsNext the id of the inherited command that runs after this outcome, or empty */
-    private void propose(String runsNext) {
+    private void propose() {
         if (recovering) {
             return;
         }
+        List<TableSet.Change> newLimit = limit.changesFor(data);
+        data = data.with(newLimit);
+        batch.change(newLimit);
+        inherited.trim(PendingWork.requestAfter(machine.version(), lastRequest), PendingWork.firstTimer(data));
         BatchOutcome.Id previous = head.id();
-        head = new BatchOutcome.Head(new BatchOutcome.Id(leadership.term(), ++lastSequence), timeMillis, runsNext);
+        head = new BatchOutcome.Head(
+                new BatchOutcome.Id(leadership.term(), ++lastSequence), clock.commandMillis, inherited.running());
         byte[] entry = batch.build(previous, head).encode();
         List<String> commands = batch.commands;
         int size = entry.length;
+        long eventBytes = batch.eventBytes;
         batch = new OutcomeBuilder();
         inFlight++;
         leadership.propose(entry).whenComplete((reply, failure) -> {
             try {
-                ended(commands, size, reply, failure);
+                ended(commands, size, eventBytes, reply, failure);
             } catch (Error e) {
                 machine.fail(e);
             }
@@ -292,8 +258,13 @@ public final class TransactionRunner {
     }
 
     private synchronized void ended(
-            List<String> commands, int size, @Nullable SessionReply<byte[]> reply, @Nullable Throwable failure) {
+            List<String> commands,
+            int size,
+            long eventBytes,
+            @Nullable SessionReply<byte[]> reply,
+            @Nullable Throwable failure) {
         inFlight--;
+        limit.uncommittedEventBytes -= eventBytes;
         Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
         if (why instanceof CommandTooLargeException && !recovering && commands.size() == 1) {
             refusal = new Refusal(
@@ -323,6 +294,7 @@ public final class TransactionRunner {
 
     private void setAlarm(long dueMillis) {
         // The limit lets the runner notice that the clock was set.
+        long clockMillis = clock.groupMillis;
         long atMillis = Math.min(dueMillis, clockMillis + MAX_ALARM_MILLIS);
         if (atMillis < alarmMillis) {
             alarmMillis = atMillis;
@@ -363,7 +335,7 @@ public final class TransactionRunner {
         running = null;
         working = false;
         refusal = new Refusal(slow.work.id, reason);
-        add(slow.work, CommandEffect.rejected(reason), true);
+        add(slow.work, CommandEffect.rejected(reason).harming(Harm.MAY_STALL));
         wake();
     }
 }

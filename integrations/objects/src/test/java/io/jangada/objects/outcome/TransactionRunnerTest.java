@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.Leadership;
+import io.jangada.objects.outcome.CommandEffect.Harm;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
 import io.jangada.testkit.sim.Scheduler;
@@ -140,12 +141,73 @@ final class TransactionRunnerTest {
         List<Long> pauses = new ArrayList<>();
 
         for (long now = day; now <= 3 * day; now += day) {
-            CommandEffect effect = PendingWork.firstTimer(data).completed(CommandEffect.rejected(""), data, now, true);
-            data = data.with(effect.changes);
-            pauses.add(PendingWork.firstTimerMillis(data) - now);
+            data = postponed(data, Harm.MAY_STALL, now);
+            pauses.add(requireNonNull(PendingWork.firstTimer(data)).dueMillis - now);
         }
 
         assertThat(pauses).containsExactly(1_000L, 2_000L, 4_000L);
+    }
+
+    private static TableSet postponed(TableSet data, Harm harm, long nowMillis) {
+        CommandEffect rejection = CommandEffect.rejected("").harming(harm);
+        return data.with(requireNonNull(PendingWork.firstTimer(data)).completed(rejection, data, nowMillis).changes);
+    }
+
+    @Test
+    void thePausesOfASuspectTimerGrowTenfoldUntilItReturns() {
+        TableSet data = TableSet.EMPTY.with(TimerRows.schedule(TableSet.EMPTY, "timer", 0, 0, "2Ct".getBytes(UTF_8)));
+        List<String> pauses = new ArrayList<>();
+
+        for (Harm harm : List.of(Harm.NONE, Harm.MAY_END_JVM, Harm.MAY_END_JVM, Harm.NONE)) {
+            data = postponed(data, harm, 0);
+            PendingWork timer = requireNonNull(PendingWork.firstTimer(data));
+            pauses.add(timer.dueMillis + (timer.isSuspect() ? " suspect" : ""));
+        }
+
+        assertThat(pauses).containsExactly("1000", "10000 suspect", "100000 suspect", "60000");
+    }
+
+    @Test
+    void aTimerIsRemovedAfterAnExceptionButNotAfterAWrappedError() {
+        TableSet data = TableSet.EMPTY.with(TimerRows.schedule(TableSet.EMPTY, "timer", 0, 0, "2Ct".getBytes(UTF_8)));
+        PendingWork timer = requireNonNull(PendingWork.firstTimer(data));
+        byte[] reply = CommandEffect.reply(CommandEffect.FAILED, "");
+
+        assertThat(List.of(new TimeoutException(), new OutOfMemoryError()))
+                .map(cause -> CommandEffect.thrown(reply, new IllegalStateException(cause)))
+                .map(effect -> PendingWork.firstTimer(data.with(timer.completed(effect, data, 0).changes)) != null)
+                .containsExactly(false, true);
+    }
+
+    @Test
+    void aLeaderStoresItsLimitOnlyAfterTheUpgradeOfAllMembers() {
+        request("a");
+        lead(1, letter -> {});
+        commitNext();
+
+        assertThat(machine.isUpgraded()).isFalse();
+        assertThat(machine.version().data().tables()).containsOnlyKeys("t");
+    }
+
+    @Test
+    void eventsInFlightCountAndAListenerHasRoomInAFullState() {
+        StateLimit limit = new StateLimit(machine, 16_000);
+        request("a");
+        apply(SessionCommand.of(1, ++sequence, 0, majorityMillis, "2Lb".getBytes(UTF_8)));
+        PendingWork ofCaller = requireNonNull(PendingWork.requestAfter(machine.version(), 0));
+        PendingWork ofListener = requireNonNull(PendingWork.requestAfter(machine.version(), ofCaller.number));
+        byte[] reply = CommandEffect.reply(CommandEffect.RESULT, "");
+        CommandEffect emits = new CommandEffect(reply, List.of(), List.of(new byte[1]));
+        CommandEffect reads = CommandEffect.none(reply);
+        assertThat(limit.check(ofCaller, emits, TableSet.EMPTY)).isSameAs(emits);
+
+        limit.uncommittedEventBytes = 12_000;
+        assertThat(limit.check(ofCaller, emits, TableSet.EMPTY).text()).contains("maxStateBytes is 16000");
+        assertThat(limit.check(ofListener, emits, TableSet.EMPTY)).isSameAs(emits);
+
+        limit.uncommittedEventBytes = 20_000;
+        assertThat(limit.check(ofListener, emits, TableSet.EMPTY).text()).contains("maxStateBytes is 16000");
+        assertThat(limit.check(ofCaller, reads, TableSet.EMPTY)).isSameAs(reads);
     }
 
     @Test
@@ -180,7 +242,8 @@ final class TransactionRunnerTest {
 
     private boolean isFirstAnnounced(String letter) {
         PendingWork first = requireNonNull(PendingWork.requestAfter(machine.version(), 0));
-        return first.id.equals(machine.version().head.running()) && new String(first.request, UTF_8).endsWith(letter);
+        return first.id.equals(machine.version().head.running())
+                && new String(first.request(), UTF_8).endsWith(letter);
     }
 
     private final class Term implements Leadership<SessionReply<byte[]>> {

@@ -37,8 +37,9 @@ final class BankProcess {
     private static final long COMMAND_NANOS = 500 * MILLI;
     private static final long DEADLINE_NANOS = 4 * SECOND;
 
-    /** A scheduled command that throws would be removed without a trace. */
-    private static final List<Ending> TIMER_ENDINGS = List.of(Ending.SLOW, Ending.HANGS, Ending.TOO_LARGE);
+    /** A scheduled command that throws an exception would be removed without a trace. */
+    private static final List<Ending> TIMER_ENDINGS =
+            List.of(Ending.SLOW, Ending.HANGS, Ending.TOO_LARGE, Ending.THROWS_ERROR);
 
     /** The data folder of a member, and the membership with which it starts. */
     record Folder(NodeId id, VirtualNode disk, Membership first) {}

@@ -47,6 +47,28 @@ final class TransactionSimulationTest {
         }
     }
 
+    private static void runLoad(long first, long count) throws InterruptedException {
+        for (long seed = first; seed < first + count; seed++) {
+            LoadRun run = new LoadRun(seed);
+            try {
+                run.run();
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError("-Dsim.from=" + seed + " with " + run.disturbance + ": " + e, e);
+            }
+        }
+    }
+
+    @Test
+    void oneSeedOfEachDisturbanceUnderLoad() throws InterruptedException {
+        runLoad(1, LoadRun.Disturbance.values().length);
+    }
+
+    @Test
+    @Tag("long")
+    void loadWithFreshSeeds() throws InterruptedException {
+        runLoad(Long.getLong("sim.from", System.currentTimeMillis()), Long.getLong("sim.count", 1_000));
+    }
+
     @Test
     void aSeedAlwaysGivesTheSameRun() throws InterruptedException {
         for (long seed = 1; seed <= Seeds.count(2); seed++) {
