@@ -15,7 +15,7 @@ public final class CommandEffect {
 
     private static final int MAX_CAUSES = 16;
 
-    /** What another run of a failed command could do to the leader. It decides the pause of a timer. */
+    /** The risk for the leader if a failed command runs again. It decides the pause of a timer. */
     enum Harm {
         NONE,
         MAY_STALL,

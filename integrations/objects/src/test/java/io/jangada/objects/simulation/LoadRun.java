@@ -113,7 +113,7 @@ final class LoadRun {
 
     LoadRun(long seed) {
         random = new SimRandom(seed);
-        disturbance = Disturbance.values()[Math.floorMod(seed, Disturbance.values().length)];
+        disturbance = List.of(Disturbance.values()).get(Math.floorMod(seed, Disturbance.values().length));
         network = new VirtualNetwork(time, random, MILLI);
         ids = IntStream.rangeClosed(1, random.pick(List.of(3, 3, 5)))
                 .mapToObj(NodeId::of)
@@ -153,13 +153,12 @@ final class LoadRun {
         victim = ofTimer ? -1 - random.below(timers) : 1 + random.below(calls);
         retry(() -> leader().replica.execute(new Plan(timers)));
         long dueNanos = time.now() + SECOND;
-        heapFullUntilNanos = disturbance == Disturbance.FULL_HEAP ? dueNanos + SECOND : 0;
         threads.runUntil(() -> false, random.between(500, 1_300) * MILLI);
         boolean endsJvm = disturbance == Disturbance.CALL_ENDS_JVM || disturbance == Disturbance.TIMER_ENDS_JVM;
         long delayNanos = (endsJvm ? 2 : 1) * DELAY_NANOS;
 
         // Each kind has at least half of the leader's time.
-        Set<Integer> rejected = call(calls, 2 * calls * callNanos + delayNanos);
+        Set<Integer> rejected = call(calls, 2 * callNanos * calls + delayNanos);
         assertThat(rejected).as("the rejected calls").hasSizeLessThanOrEqualTo(endsJvm ? (calls + 7) / 8 : 0);
         List<Integer> harmless = IntStream.rangeClosed(-timers, -1)
                 .filter(id -> id != victim || !endsJvm)
@@ -167,8 +166,8 @@ final class LoadRun {
                 .toList();
         await("the timers", () -> lastRunNanos.keySet().containsAll(harmless));
         // The timers next to a harmful command wait for 10 s, and those that had an error for up to 2 s.
-        long pauseNanos = endsJvm ? 20 * SECOND : heapFullUntilNanos > 0 ? 2 * SECOND : 0;
-        long endNanos = dueNanos + 2 * timers * timerNanos + delayNanos + pauseNanos;
+        long pauseNanos = endsJvm ? 20 * SECOND : disturbance == Disturbance.FULL_HEAP ? 2 * SECOND : 0;
+        long endNanos = dueNanos + 2 * timerNanos * timers + delayNanos + pauseNanos;
         assertThat(harmless).allSatisfy(id -> assertThat(lastRunNanos.get(id))
                 .as("the start of timer %d", id)
                 .isLessThan(endNanos));
@@ -324,6 +323,9 @@ final class LoadRun {
             private static final long serialVersionUID = 1L;
 
             void runs(int job) {
+                if (job < 0 && disturbance == Disturbance.FULL_HEAP && heapFullUntilNanos == 0) {
+                    heapFullUntilNanos = time.now() + SECOND;
+                }
                 if (job < 0 && time.now() < heapFullUntilNanos) {
                     throw new OutOfMemoryError("simulated");
                 }
