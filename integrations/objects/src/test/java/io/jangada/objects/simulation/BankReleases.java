@@ -28,7 +28,7 @@ final class BankReleases {
         /** Changes a row in place, and returns the balance. */
         long add(int account, int cents);
 
-        /** Replaces a row by a new object. */
+        /** The first release changes the row in place, and the second one replaces it. */
         void putCard(int account, long token);
 
         void removeCard(int account);
@@ -51,7 +51,9 @@ final class BankReleases {
             }
         }
 
-        record Card(long token) {}
+        static final class Card {
+            long token;
+        }
 
         static final class Bank implements Ledger {
             final Map<Long, BankProgram.Receipt> journal = new Table<>();
@@ -87,7 +89,7 @@ final class BankReleases {
 
             @Override
             public void putCard(int account, long token) {
-                cards.put(account, new First.Card(token));
+                cards.computeIfAbsent(account, any -> new First.Card()).token = token;
             }
 
             @Override

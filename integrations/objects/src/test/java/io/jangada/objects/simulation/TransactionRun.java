@@ -123,10 +123,13 @@ final class TransactionRun {
         wrongClock.choose(ids);
         for (NodeId id : ids) {
             Folder folder = new Folder(id, new VirtualNode(network), Membership.ofVoters(ids));
-            members.add(new BankProcess(this, folder, random.chance(0.4)));
+            members.add(new BankProcess(this, folder, false));
         }
         operate();
         await("the first election", () -> leader().isPresent());
+        // A release that has never run on the data must not lack a field.
+        retry("the schema", () -> members.get(0).read(ReadLevel.LINEARIZABLE, false));
+        List.copyOf(members).stream().filter(any -> random.chance(0.4)).forEach(each -> restart(each, each.folder, true));
         members.forEach(each -> retry("the time", () -> each.replica.node().groupTime()));
         // Sessions keep the order after the leader has learned the releases of all members.
         threads.runUntil(() -> false, SECOND);
