@@ -226,6 +226,11 @@ public final class SchemaKeeper {
         }
     }
 
+    private boolean isWitness(NodeId id) {
+        Membership members = node.status().raft().currentMembership();
+        return members.isMember(id) && members.infoOf(id).isWitness();
+    }
+
     private boolean isStopped() {
         return node.status().health() != NodeStatus.Health.RUNNING;
     }
@@ -281,7 +286,10 @@ public final class SchemaKeeper {
         ObjectVersion version = machine.version();
         TableSet data = version.data();
         Fit fit = release.fitOf(data);
-        if (phase != Phase.CHECKED) {
+        if (phase != Phase.CHECKED && isWitness(node.status().raft().self())) {
+            phase = Phase.CHECKED;
+            return CompletableFuture.completedFuture(true);
+        } else if (phase != Phase.CHECKED) {
             return node.read(machine::version).thenApplyAsync(this::checkFirst, surroundings.threads());
         } else if (current != null && StagedChanges.existIn(data)) {
             return current.writer.discard(version).thenApply(done -> true);
@@ -400,7 +408,7 @@ public final class SchemaKeeper {
             return failing(version.data(), () -> migrate(current, version));
         }
         return standings.entrySet().stream()
-                .filter(each -> members.isVoter(each.getKey()) && !members.infoOf(each.getKey()).isWitness())
+                .filter(each -> members.isVoter(each.getKey()) && !isWitness(each.getKey()))
                 .filter(each -> own != Standing.SERVES && each.getValue() != own && each.getValue() != Standing.REFUSES)
                 .min(Map.Entry.comparingByValue())
                 .map(successor -> node.transferLeadership(successor.getKey(), TRANSFER).thenApply(id -> false))

@@ -12,7 +12,7 @@ final class BankProgram {
     static final int TIMERS = 3;
 
     /** The size of the largest log entry. */
-    static final int ENTRY_BYTES = 4_096;
+    static final int ENTRY_BYTES = 12_288;
 
     private BankProgram() {}
 
