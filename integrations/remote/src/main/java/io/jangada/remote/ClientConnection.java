@@ -18,7 +18,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The connection of a client to one server. It matches replies to requests, and ends each request in time. */
+/**
+ * The connection of a client to one server. It matches replies to requests, and ends each request in time. A read also
+ * ends if the server has been silent for the timeout of an attempt, although it got a ping.
+ */
 final class ClientConnection extends Connection {
     private final ClientContext client;
     private final ServerLink endpoint;
@@ -33,7 +36,37 @@ final class ClientConnection extends Connection {
 
     private long timerDueNanos;
 
-    private record Attempt(GroupId group, Consumer<FrameBody> reply, long timeoutNanos, long dueNanos) {}
+    private final class Attempt {
+        final GroupId group;
+        final Consumer<FrameBody> reply;
+        final boolean isRead;
+        final long sentNanos = System.nanoTime();
+        final long timeoutNanos;
+
+        /** The time of the next check. */
+        long dueNanos;
+
+        /** The received bytes of the connection at the latest ping for this read. */
+        long bytesAtPing = -1;
+
+        Attempt(GroupId group, Consumer<FrameBody> reply, boolean isRead, long timeoutNanos) {
+            this.group = group;
+            this.reply = reply;
+            this.isRead = isRead;
+            this.timeoutNanos = timeoutNanos;
+            checkAfter(sentNanos);
+        }
+
+        void checkAfter(long nowNanos) {
+            long leftNanos = timeoutNanos - (nowNanos - sentNanos);
+            long halfNanos = client.options().attemptTimeout().toNanos() / 2;
+            dueNanos = nowNanos + (isRead ? Math.min(leftNanos, halfNanos) : leftNanos);
+        }
+
+        boolean isOver(long nowNanos) {
+            return dueNanos - nowNanos <= 0 && (nowNanos - sentNanos >= timeoutNanos || bytesAtPing == receivedBytes());
+        }
+    }
 
     ClientConnection(Channel channel, ClientContext client, ServerLink endpoint) {
         super(channel, client.network());
@@ -60,9 +93,9 @@ final class ClientConnection extends Connection {
             return;
         }
         long request = ++lastRequest;
-        long dueNanos = System.nanoTime() + timeoutNanos;
-        attempts.put(request, new Attempt(group, reply, timeoutNanos, dueNanos));
-        wakeAt(dueNanos);
+        Attempt attempt = new Attempt(group, reply, message instanceof FrameBody.Query, timeoutNanos);
+        attempts.put(request, attempt);
+        wakeAt(attempt.dueNanos);
         if (client.forHosts() && !group.equals(selected)) {
             selected = group;
             send(0, new FrameBody.Select(group));
@@ -89,10 +122,21 @@ final class ClientConnection extends Connection {
         timer = null;
         long now = System.nanoTime();
         abandonIf(
-                attempt -> attempt.dueNanos() - now <= 0,
-                attempt -> "No reply within " + attempt.timeoutNanos() / 1_000_000 + " ms");
+                attempt -> attempt.isOver(now),
+                attempt -> "No reply within " + (attempt.dueNanos - attempt.sentNanos) / 1_000_000 + " ms");
+        boolean pings = false;
+        for (Attempt attempt : attempts.values()) {
+            if (attempt.dueNanos - now <= 0) {
+                attempt.bytesAtPing = receivedBytes();
+                attempt.checkAfter(now);
+                pings = true;
+            }
+        }
+        if (pings) {
+            ping(0);
+        }
         attempts.values().stream()
-                .mapToLong(attempt -> attempt.dueNanos() - now)
+                .mapToLong(attempt -> attempt.dueNanos - now)
                 .min()
                 .ifPresent(leftNanos -> wakeAt(now + leftNanos));
     }
@@ -106,7 +150,7 @@ final class ClientConnection extends Connection {
 
     /** Ends the open requests of a group with an unknown outcome. Their replies are ignored. */
     void abandonAll(GroupId group, String reason) {
-        abandonIf(attempt -> attempt.group().equals(group), attempt -> reason);
+        abandonIf(attempt -> attempt.group.equals(group), attempt -> reason);
     }
 
     private void abandonIf(Predicate<Attempt> condition, Function<Attempt, String> reason) {
@@ -114,13 +158,28 @@ final class ClientConnection extends Connection {
                 .filter(each -> condition.test(each.getValue()))
                 .map(each -> Map.entry(each.getKey(), reason.apply(each.getValue())))
                 .toList()
-                .forEach(each -> complete(each.getKey(), new FrameBody.Failure(FailureKind.UNKNOWN, each.getValue())));
+                .forEach(each -> abandon(each.getKey(), each.getValue()));
+    }
+
+    private void abandon(long request, String reason) {
+        Attempt attempt = attempts.get(request);
+        if (attempt != null && attempt.isRead) {
+            ping(request);
+        }
+        complete(request, new FrameBody.Failure(FailureKind.UNKNOWN, reason));
+    }
+
+    /** Sends a ping, which cancels the read with this number. */
+    private void ping(long request) {
+        if (welcome != null && channel.isWritable() && !hasEnded()) {
+            send(request, new FrameBody.Ping());
+        }
     }
 
     private void complete(long request, FrameBody reply) {
         Attempt attempt = attempts.remove(request);
         if (attempt != null) {
-            attempt.reply().accept(reply);
+            attempt.reply.accept(reply);
         }
     }
 
@@ -176,9 +235,7 @@ final class ClientConnection extends Connection {
 
     @Override
     void onTick() {
-        if (welcome != null && channel.isWritable()) {
-            send(0, new FrameBody.Ping());
-        }
+        ping(0);
     }
 
     @Override

@@ -37,6 +37,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     private @Nullable Future<?> timer;
     private @Nullable ByteBuf unsent;
     private long unsentReservedBytes;
+    private long receivedBytes;
     private int silentTicks;
     private boolean ended;
 
@@ -133,6 +134,10 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
         }
     }
 
+    final long receivedBytes() {
+        return receivedBytes;
+    }
+
     final boolean hasEnded() {
         return ended;
     }
@@ -148,6 +153,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     @Override
     protected final void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws ProtocolException {
         if (!ended) {
+            receivedBytes += bytes.readableBytes();
             reader.read(bytes, this);
         }
     }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.internal.SessionFormat;
 import io.jangada.core.RaftStatus;
 import io.jangada.remote.wire.FailureKind;
@@ -14,16 +15,19 @@ import io.jangada.session.SessionReply;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** Executes the requests of clients on a node. Each gets one reply on any thread, also if it fails. Thread-safe. */
 record NodeRequests<R>(
-        RaftNode<SessionReply<R>> node, ResultCodec<R> codec, UnaryOperator<byte[]> queries, int maxResultBytes) {
+        RaftNode<SessionReply<R>> node, ResultCodec<R> codec, RemoteHandler<R> handler, int maxResultBytes) {
     /** Limits the time for which the command of a lost client uses memory. */
     private static final int LONGEST_ATTEMPT_MILLIS = 60_000;
+
+    private static final String NULL_ARRAY = "it returned null instead of an array";
 
     void propose(FrameBody.Command request, Consumer<FrameBody> client) throws ProtocolException {
         submit(request, headerOf(request), client);
@@ -71,20 +75,29 @@ record NodeRequests<R>(
         long session = header.kind() == SessionFormat.Kind.EXECUTE ? header.sessionId() : 0;
         byte[] command = request.payload().bytes();
         Duration timeout = Duration.ofMillis(Math.min(request.timeoutMillis(), LONGEST_ATTEMPT_MILLIS));
-        // Not proposeOwned: it shortens the timeout, and a wrapper of the node checks remote commands only in propose.
-        SessionFormat.proposing(command, () -> node.propose(command, timeout))
+        SessionFormat.proposing(command, () -> handler.propose(command, timeout))
                 .whenComplete((reply, why) -> client.accept(why == null ? reply(reply, session) : failure(why)));
     }
 
-    void read(FrameBody.Query request, Consumer<FrameBody> client) {
-        byte[] query = request.payload().bytes();
-        node.<FrameBody>read(request.level(), () -> result("query", () -> queries.apply(query)))
-                .whenComplete((reply, why) -> client.accept(why == null ? reply : failure(why)));
+    ServedRead read(FrameBody.Query request, Consumer<FrameBody> client) {
+        AtomicBoolean started = new AtomicBoolean();
+        CompletableFuture<byte[]> result =
+                handler.read(request.level(), request.payload().bytes(), () -> started.set(true));
+        result.whenComplete((bytes, why) ->
+                client.accept(why == null ? result("query", () -> bytes) : readFailure(causeOf(why), started.get())));
+        return new ServedRead(node, result, started::get, System.nanoTime());
+    }
+
+    private static FrameBody readFailure(Throwable why, boolean started) {
+        if (started && why instanceof ReadTimeoutException) {
+            return new FrameBody.Failure(FailureKind.TIMED_OUT, String.valueOf(why.getMessage()));
+        }
+        return started && !(why instanceof RaftException) ? noResult("query", why) : failure(why);
     }
 
     private FrameBody reply(SessionReply<R> reply, long session) {
         if (reply instanceof SessionReply.Done<R> done) {
-            FrameBody result = result("codec", () -> codec.encode(done.result()));
+            FrameBody result = result("codec", () -> copyOf(codec.encode(done.result()), maxResultBytes));
             return done.result() == null && result instanceof FrameBody.Failure
                     ? new FrameBody.Failure(FailureKind.NULL_RESULT, "the command took effect, and returned null")
                     : result;
@@ -107,14 +120,17 @@ record NodeRequests<R>(
         return new FrameBody.SessionStatus(new SessionReply.Expired<>(session));
     }
 
+    /** Copies a result that can be sent. The next command can modify the array before the network thread reads it. */
+    static byte[] copyOf(byte[] result, int maxResultBytes) {
+        return requireNonNull(result, NULL_ARRAY).length > maxResultBytes ? result : result.clone();
+    }
+
     private FrameBody result(String source, Supplier<byte[]> result) {
         byte[] bytes;
         try {
-            bytes = requireNonNull(result.get(), "it returned null instead of an array");
-            // The next command can modify the array before the network thread has sent it.
-            bytes = bytes.length > maxResultBytes ? bytes : bytes.clone();
+            bytes = requireNonNull(result.get(), NULL_ARRAY);
         } catch (Throwable e) {
-            return new FrameBody.Failure(FailureKind.NO_RESULT, "The " + source + " failed on the server: " + e);
+            return noResult(source, e);
         }
         if (bytes.length > maxResultBytes) {
             return new FrameBody.Failure(
@@ -123,9 +139,16 @@ record NodeRequests<R>(
         return new FrameBody.Result(new Payload(bytes));
     }
 
+    private static FrameBody noResult(String source, Throwable why) {
+        return new FrameBody.Failure(FailureKind.NO_RESULT, "The " + source + " failed on the server: " + why);
+    }
+
+    private static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
     private static FrameBody failure(Throwable failure) {
-        Throwable why =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable why = causeOf(failure);
         return new FrameBody.Failure(
                 FailureKind.of(why), why instanceof RaftException ? String.valueOf(why.getMessage()) : why.toString());
     }

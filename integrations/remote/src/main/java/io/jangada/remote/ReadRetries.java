@@ -7,7 +7,10 @@ import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
 
-/** Repeats a query until it has a result or its deadline has passed. Runs on the thread of the client. */
+/**
+ * Repeats a query until it has a result or its deadline has passed. One attempt can last until that deadline, so a slow
+ * query runs once. Runs on the thread of the client.
+ */
 final class ReadRetries {
     private final ClientContext client;
     private final Router router;
@@ -25,8 +28,7 @@ final class ReadRetries {
     }
 
     void attempt() {
-        long nanos = Math.min(
-                call.remainingNanos(), client.options().attemptTimeout().toNanos());
+        long nanos = call.remainingNanos();
         if (nanos <= 0) {
             String text = "The read has no result after " + call.timeout.toMillis() + " ms. " + last.reason();
             call.fail(
@@ -42,7 +44,7 @@ final class ReadRetries {
     private void replied(FrameBody reply) {
         if (!(reply instanceof FrameBody.Failure failure) || failure.kind() == FailureKind.NO_RESULT) {
             call.executed(reply);
-        } else if (failure.kind() == FailureKind.TOO_LARGE) {
+        } else if (failure.kind() == FailureKind.TOO_LARGE || failure.kind() == FailureKind.TIMED_OUT) {
             call.fail(failure.kind().toException(failure.reason()));
         } else {
             last = failure;

@@ -1,6 +1,7 @@
 package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.ProtectedBuilder;
@@ -170,11 +171,10 @@ public final class RemoteServer implements AutoCloseable {
     public <R extends @Nullable Object> void serve(
             GroupId group, RaftNode<SessionReply<R>> node, ResultCodec<R> codec, UnaryOperator<byte[]> queries) {
         requireNonNull(group, "group");
-        NodeRequests<R> requests = new NodeRequests<>(
-                requireNonNull(node, "node"),
-                requireNonNull(codec, "codec"),
-                requireNonNull(queries, "queries"),
-                context.limits.maxMessageBytes());
+        int maxBytes = context.limits.maxMessageBytes();
+        RemoteHandler<R> handler =
+                new NodeHandler<>(requireNonNull(node, "node"), requireNonNull(queries, "queries"), maxBytes);
+        NodeRequests<R> requests = new NodeRequests<>(node, requireNonNull(codec, "codec"), handler, maxBytes);
         if (!context.forHost) {
             throw new IllegalStateException(
                     "Cannot serve group " + group + ": this server is for one node. Use RemoteServer.forHost");
@@ -230,9 +230,8 @@ public final class RemoteServer implements AutoCloseable {
         private RemoteLimits limits = RemoteLimits.DEFAULT;
         private @Nullable RemoteTls tls;
         private BiFunction<NodeId, MemberInfo, @Nullable String> addresses = (id, member) -> null;
-        private UnaryOperator<byte[]> queries = query -> {
-            throw new UnsupportedOperationException("This server has no queries. Call queries on its builder");
-        };
+        private @Nullable UnaryOperator<byte[]> queries;
+        private @Nullable RemoteHandler<R> handler;
 
         private Builder(@Nullable OnlyNode<R> only) {
             this.only = only;
@@ -265,6 +264,31 @@ public final class RemoteServer implements AutoCloseable {
             }
             queries = requireNonNull(function, "function");
             return this;
+        }
+
+        /**
+         * Passes all commands and reads to a handler instead of the node. It excludes {@link #queries}.
+         *
+         * @throws IllegalStateException if the server is for a host
+         */
+        public Builder<R> handler(RemoteHandler<R> value) {
+            if (only == null) {
+                throw new IllegalStateException("Cannot set a handler for a whole host. Use RemoteServer.builder");
+            }
+            handler = requireNonNull(value, "value");
+            return this;
+        }
+
+        private NodeRequests<R> requestsOf(OnlyNode<R> served) {
+            if (handler != null && queries != null) {
+                throw new IllegalStateException("Cannot use queries: a handler answers all reads. Remove that call");
+            }
+            UnaryOperator<byte[]> function = requireNonNullElse(queries, query -> {
+                throw new UnsupportedOperationException("This server has no queries. Call queries on its builder");
+            });
+            int maxBytes = limits.maxMessageBytes();
+            RemoteHandler<R> chosen = handler == null ? new NodeHandler<>(served.node, function, maxBytes) : handler;
+            return new NodeRequests<>(served.node, served.codec, chosen, maxBytes);
         }
 
         /**
@@ -310,9 +334,7 @@ public final class RemoteServer implements AutoCloseable {
             RemoteServer server;
             try {
                 if (only != null) {
-                    context.services.add(
-                            GroupId.FIRST,
-                            new NodeRequests<>(only.node, only.codec, queries, limits.maxMessageBytes()));
+                    context.services.add(GroupId.FIRST, requestsOf(only));
                 }
                 NetworkSource networks = () -> new Network(
                         "jangada-remote-server",

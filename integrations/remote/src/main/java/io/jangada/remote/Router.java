@@ -208,10 +208,12 @@ final class Router {
         links.readvertise(previous, next);
     }
 
-    /** Stops following the group. */
+    /** Stops following the group, and cancels its reads. */
     void close() {
         links.remove(this);
+        List<Route> busy = routes.stream().filter(each -> each.openRequests > 0).toList();
         routes.clear();
+        busy.forEach(each -> each.link.abandonRequests(group, "The client was closed"));
         advertise(Set.of());
     }
 }

@@ -10,7 +10,9 @@ import io.jangada.remote.wire.FrameType;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.ProtocolException;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,9 @@ final class ServerConnection extends Connection {
 
     /** The watched groups whose current view the client lacks. Guarded by its own lock, because nodes add to it. */
     private final Set<GroupId> changedViews = new LinkedHashSet<>();
+
+    /** The reads without a reply, by their request numbers. */
+    private final Map<Long, ServedRead> reads = new HashMap<>();
 
     /** The version of the protocol; 0 before the greeting. */
     private int version;
@@ -45,8 +50,10 @@ final class ServerConnection extends Connection {
         super(channel, network);
         this.server = server;
         this.memory = server.memory.newShare();
-        this.replies = new LoopQueue<>(
-                network, channel.eventLoop(), reply -> send(reply.request(), reply.body(), reply.reservedBytes()));
+        this.replies = new LoopQueue<>(network, channel.eventLoop(), reply -> {
+            reads.remove(reply.request());
+            send(reply.request(), reply.body(), reply.reservedBytes());
+        });
     }
 
     @Override
@@ -118,16 +125,26 @@ final class ServerConnection extends Connection {
         } else if (message instanceof FrameBody.Select select) {
             selected = select.group();
         } else if (message instanceof FrameBody.Query query) {
-            requireNonNull(arrivingFor).requests.read(query, replyTo(request, FailureKind.OVERLOADED));
+            Consumer<FrameBody> client = replyTo(request, FailureKind.OVERLOADED);
+            reads.put(request, requireNonNull(arrivingFor).requests.read(query, client));
         } else if (message instanceof FrameBody.Watch watch) {
             sendView(watch.group());
         } else if (message instanceof FrameBody.Hello hello) {
             greet(hello);
         } else {
-            send(0, new FrameBody.Ping());
+            pinged(request);
         }
         // After an exception, the end of the connection releases the memory of the request.
         arrivingFor = null;
+    }
+
+    private void pinged(long request) {
+        if (request == 0) {
+            reads.values().forEach(ServedRead::failIfStalled);
+        } else if (reads.containsKey(request)) {
+            reads.get(request).cancel();
+        }
+        send(0, new FrameBody.Ping());
     }
 
     private void greet(FrameBody.Hello hello) {
@@ -274,6 +291,7 @@ final class ServerConnection extends Connection {
             memory.exchange(arrivingFor.group, arrivingBytes, 0);
             arrivingFor = null;
         }
+        reads.values().forEach(ServedRead::cancel);
         if (watches) {
             server.services.unwatch(this);
         }

@@ -6,6 +6,7 @@ import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.error.ReadTimeoutException;
 import java.net.ProtocolException;
 
 /** The reasons why a request has no result, with their codes. */
@@ -27,7 +28,9 @@ public enum FailureKind {
     /** The command was executed, and its result is null. */
     NULL_RESULT(6, "Null: "),
     /** No effect: the group lacks the previous command of the session. The server is not the cause. */
-    OUT_OF_ORDER(2, "Order: ");
+    OUT_OF_ORDER(2, "Order: "),
+    /** The query has run until the time limit of the member. */
+    TIMED_OUT(1, "Late: ");
 
     final int code;
     /** Precedes the reason. It distinguishes the kinds that share a code. */
@@ -63,7 +66,7 @@ public enum FailureKind {
 
     /** Returns whether another attempt or another server would give the same failure. */
     public boolean isFinal() {
-        return wasExecuted() || code == TOO_LARGE.code;
+        return wasExecuted() || code == TOO_LARGE.code || this == TIMED_OUT;
     }
 
     static FrameBody.Failure decode(int code, String text) throws ProtocolException {
@@ -84,6 +87,7 @@ public enum FailureKind {
             case NO_SPACE -> new OverloadedException(OverloadedException.Limit.SPACE, message);
             case TOO_LARGE -> new CommandTooLargeException(message);
             case REJECTED -> new CommandRejectedException(message, null);
+            case TIMED_OUT -> new ReadTimeoutException(message);
             case UNKNOWN, NO_RESULT, NULL_RESULT -> new OutcomeUnknownException(message);
         };
     }

@@ -17,7 +17,10 @@ import java.net.ProtocolException;
 public enum FrameType {
     /** The first frame of a client: lowest version (1), highest version (1), name of the group (text). */
     HELLO(1),
-    /** No body. The client sends it four times in each idle timeout, and the server sends it back. */
+    /**
+     * No body. The client sends it four times in each idle timeout and during a slow read, and the server sends one
+     * back. With a request number, it also cancels that {@link #QUERY}; a server may ignore the number.
+     */
     PING(2),
     /** A request: timeout in milliseconds (4), then a {@link SessionCommand}. */
     COMMAND(3),
