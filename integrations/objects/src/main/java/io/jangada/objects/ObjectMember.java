@@ -7,10 +7,14 @@ import io.jangada.objects.json.Binding;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.EventPump;
 import io.jangada.objects.outcome.OutcomeMachine;
-import io.jangada.objects.outcome.OutcomeNode;
+import io.jangada.objects.outcome.QueryCall;
+import io.jangada.objects.outcome.QueryQueue;
+import io.jangada.objects.outcome.ReplyWaiters;
+import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.objects.outcome.TransactionRunner;
+import io.jangada.remote.RemoteHandler;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +44,8 @@ final class ObjectMember<S> {
     private final OutcomeMachine machine;
     private final Setup<S> setup;
     private final Surroundings surroundings;
-    private final OutcomeNode callers;
+    private final ReplyWaiters waiters;
+    private final QueryQueue queries;
     private final EventPump delivery;
     private final SessionKeeper callerSession;
 
@@ -55,10 +61,15 @@ final class ObjectMember<S> {
         this.machine = machine;
         this.setup = setup;
         this.surroundings = surroundings;
-        this.callers = new OutcomeNode(node, machine, setup.options.deadline(), surroundings);
+        this.waiters = new ReplyWaiters(machine, surroundings);
+        this.queries = new QueryQueue(
+                setup.options.deadline(),
+                QueryQueue.DEFAULT_BYTES,
+                () -> machine.version().data(),
+                surroundings);
         this.delivery = new EventPump(node, machine, setup.events, surroundings);
-        this.callerSession = new SessionKeeper(callers, setup.options, surroundings.clock());
-        this.ownSession = new SessionKeeper(callers, OPTIONS, surroundings.clock());
+        this.callerSession = new SessionKeeper(node, waiters, setup.options, surroundings.clock());
+        this.ownSession = new SessionKeeper(node, waiters, OPTIONS, surroundings.clock());
     }
 
     void start() {
@@ -107,15 +118,32 @@ final class ObjectMember<S> {
         return ObjectModel.call(
                 setup.model.commands,
                 command,
-                json -> (ofListener ? ownSession : callerSession).submit(ObjectModel.framed(kind, json)),
+                json -> (ofListener ? ownSession : callerSession).submit(RequestCodec.forLog(kind, json)),
                 callbacks);
     }
 
     <R extends @Nullable Object> CompletableFuture<R> read(
             ReadLevel level, Query<? super S, R> query, Executor callbacks) {
         requireOutside();
-        CompletableFuture<R> result = callers.query(level, call -> setup.model.read(query, call));
-        return ObjectReplies.passOn(result, value -> value, callbacks);
+        CompletableFuture<R> run = query(level, 0, call -> setup.model.read(query, call));
+        CompletableFuture<R> result = ObjectReplies.passOn(run, value -> value, callbacks);
+        result.whenComplete((value, failure) -> {
+            if (!run.isDone()) {
+                run.cancel(false);
+            }
+        });
+        return result;
+    }
+
+    /** Runs a local or remote query. If the caller completes the future, the query stops. */
+    <Q extends @Nullable Object> CompletableFuture<Q> query(
+            ReadLevel level, int requestBytes, Function<QueryCall, Q> query) {
+        return queries.submit(dataFor(level), requestBytes, query);
+    }
+
+    /** Returns the data that this consistency selects. Queries get their data only here. */
+    private CompletableFuture<QueryQueue.Reading> dataFor(ReadLevel level) {
+        return node.read(level, () -> queries.readingOf(machine.version().data()));
     }
 
     CompletableFuture<List<Replicated.PendingEvent>> pendingEvents(int limit, Executor callbacks) {
@@ -144,12 +172,8 @@ final class ObjectMember<S> {
         return node;
     }
 
-    RaftNode<SessionReply<byte[]>> nodeForClients() {
-        return callers;
-    }
-
-    byte[] query(byte[] request) {
-        return setup.model.query(request, OutcomeNode.currentRead());
+    RemoteHandler<byte[]> handler() {
+        return new ObjectHandler<>(this, setup.model, waiters);
     }
 
     void requireOutside() {
@@ -169,6 +193,7 @@ final class ObjectMember<S> {
     }
 
     void nodeClosed() {
-        callers.endCalls();
+        waiters.close();
+        queries.close();
     }
 }

@@ -13,6 +13,8 @@ import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.CommandEffect;
 import io.jangada.objects.outcome.EventPump;
 import io.jangada.objects.outcome.OutcomeMachine;
+import io.jangada.objects.outcome.QueryCall;
+import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.TableRows;
 import io.jangada.objects.outcome.TableSet;
@@ -41,9 +43,6 @@ import org.jspecify.annotations.Nullable;
  * constructor lists all problems of the classes. Thread-safe.
  */
 final class ObjectModel<S> {
-    /** The letter of a remote query whose classes only this mode accepts. */
-    static final byte CLIENT_QUERY = 'V';
-
     private static final int MAX_TIMER_NAME_CHARS = 1_024;
     private static final Instant LATEST_TIMER = Instant.parse("9999-12-31T00:00:00Z");
     private static final ThreadLocal<Object> RUNNING = new ThreadLocal<>();
@@ -125,7 +124,7 @@ final class ObjectModel<S> {
     }
 
     static @Nullable Object resultOf(RequestBindings codec, Object request, byte[] reply) {
-        if (RequestCodec.kindOf(reply) != ObjectReplies.RESULT) {
+        if (RequestCodec.Reply.of(reply) != RequestCodec.Reply.RESULT) {
             throw ObjectReplies.exceptionOf(reply);
         }
         try {
@@ -133,13 +132,6 @@ final class ObjectModel<S> {
         } catch (UnstorableException e) {
             throw new ResultLostException(e.getMessage());
         }
-    }
-
-    /** Returns a request for the log. */
-    static byte[] framed(byte kind, byte[] json) {
-        byte[] request = RequestCodec.framed(kind, json);
-        request[0] = OutcomeMachine.FORMAT;
-        return request;
     }
 
     boolean isInCommand() {
@@ -156,7 +148,7 @@ final class ObjectModel<S> {
             byte[] result = commands.writeResult(command, command.applyTo(copy.state, context));
             List<TableSet.Change> changes = copy.changes(true);
             changes.addAll(context.timerChanges);
-            return new CommandEffect(RequestCodec.framed(ObjectReplies.RESULT, result), changes, context.emitted);
+            return new CommandEffect(RequestCodec.Reply.RESULT.withJson(result), changes, context.emitted);
         } catch (UnstorableException e) {
             return CommandEffect.rejected(e.getMessage());
         } catch (Throwable e) {
@@ -171,7 +163,7 @@ final class ObjectModel<S> {
     }
 
     /** Runs a query on a copy, which then belongs to the caller. */
-    <R extends @Nullable Object> R read(Query<? super S, R> query, UserCall call) {
+    <R extends @Nullable Object> R read(Query<? super S, R> query, QueryCall call) {
         try {
             return query.readFrom(copyOf(call));
         } catch (UnstorableException e) {
@@ -182,18 +174,19 @@ final class ObjectModel<S> {
     }
 
     /** Answers the query of a remote client. */
-    byte[] query(byte[] request, UserCall call) {
-        byte failure = ObjectReplies.REJECTED;
+    byte[] query(byte[] request, QueryCall call) {
+        RequestCodec.Reply failure = RequestCodec.Reply.REJECTED;
         try {
-            if (RequestCodec.kindOf(request) != RequestCodec.QUERY && RequestCodec.kindOf(request) != CLIENT_QUERY) {
+            if (!RequestCodec.isRemoteQuery(request)) {
                 throw new UnstorableException("The bytes are no Query. Send it with a ReplicatedClient");
             }
+            call.charge(request.length);
             Query<S, ?> query = (Query<S, ?>) queries.read(request, RequestCodec.HEADER_BYTES);
             Object result = query.readFrom(copyOf(call));
-            failure = ObjectReplies.NO_RESULT;
-            return RequestCodec.framed(ObjectReplies.RESULT, queries.writeResult(query, result));
+            failure = RequestCodec.Reply.NO_RESULT;
+            return RequestCodec.Reply.RESULT.withJson(queries.writeResult(query, result));
         } catch (UnstorableException e) {
-            return RequestCodec.ofText(failure, e.getMessage());
+            return failure.withText(e.getMessage());
         } catch (Throwable e) {
             return ObjectReplies.failed(e);
         }
@@ -298,7 +291,8 @@ final class ObjectModel<S> {
                         + name.length() + " characters. Use a time before the year 10000, and at most "
                         + MAX_TIMER_NAME_CHARS + " characters");
             }
-            byte[] request = framed(OutcomeMachine.COMMAND, commands.write(requireNonNull(command, "command")));
+            byte[] request =
+                    RequestCodec.forLog(OutcomeMachine.COMMAND, commands.write(requireNonNull(command, "command")));
             Object unused = commands.read(request, RequestCodec.HEADER_BYTES);
             // Rounds up, so that the command never sees an earlier time.
             long dueMillis =

@@ -3,7 +3,7 @@ package io.jangada.objects;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
-import io.jangada.objects.outcome.CommandEffect;
+import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.remote.NoResultException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -14,17 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the outcome of a request, in the frame of {@link RequestCodec}. */
+/** Converts exceptions to replies, and replies to the results and exceptions of futures. */
 final class ObjectReplies {
-    static final byte RESULT = 'R';
-
-    /** The class, the location and the message of an exception follow, as lines. */
-    static final byte FAILED = 'F';
-
-    static final byte REJECTED = 'X';
-    static final byte OVERLOADED = 'O';
-    static final byte NO_RESULT = 'N';
-
     private static final int MAX_MESSAGE_CHARS = 4_000;
     private static final Pattern LIBRARY = Pattern.compile("(java|jdk|kotlin)\\..*");
 
@@ -45,8 +36,7 @@ final class ObjectReplies {
                 .findFirst()
                 .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                 .orElse("an unknown line");
-        return RequestCodec.ofText(
-                FAILED,
+        return RequestCodec.Reply.FAILED.withText(
                 why.getClass().getName() + "\n" + location + parents + "\n"
                         + message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)));
     }
@@ -61,7 +51,7 @@ final class ObjectReplies {
     }
 
     static RuntimeException exceptionOf(byte[] reply) {
-        return switch (RequestCodec.kindOf(reply)) {
+        return switch (RequestCodec.Reply.of(reply)) {
             case FAILED -> {
                 String[] lines = RequestCodec.textOf(reply).split("\n", 3);
                 yield new CommandFailedException(lines[0], lines[2], lines[1]);
@@ -69,8 +59,8 @@ final class ObjectReplies {
             case REJECTED -> new CommandRejectedException(RequestCodec.textOf(reply), null);
             case NO_RESULT -> new ResultLostException(RequestCodec.textOf(reply));
             case OVERLOADED -> new OverloadedException(RequestCodec.textOf(reply));
-            case CommandEffect.UNKNOWN -> new OutcomeUnknownException(RequestCodec.textOf(reply));
-            default ->
+            case UNKNOWN -> new OutcomeUnknownException(RequestCodec.textOf(reply));
+            case RESULT, INVALID ->
                 new OutcomeUnknownException(
                         "The reply is not from a replicated object in format 1. Check the addresses");
         };

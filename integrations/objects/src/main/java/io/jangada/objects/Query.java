@@ -15,7 +15,8 @@ public interface Query<S, R extends @Nullable Object> {
      * Returns the result, of which the caller gets a copy. An exception fails only this call, with a
      * {@link CommandFailedException}.
      *
-     * <p>The state is a private copy, and changes of it are dropped.
+     * <p>The state is a private copy. The query sees its own changes, which are dropped afterwards. The rows that it
+     * reads count towards a limit, so read a large table with {@link Table#pages}.
      */
     R readFrom(S state) throws Exception;
 }

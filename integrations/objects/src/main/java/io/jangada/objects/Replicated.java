@@ -192,7 +192,8 @@ public final class Replicated<S> implements AutoCloseable {
 
         /**
          * Adds a listener that gets a copy of the state on this member: at the start, and after each change. It has its
-         * own thread, and one call can cover several commands.
+         * own thread, and one call can cover several commands. Each {@code get} of a table returns a new copy of the
+         * row, so the listener can read a table of any size.
          */
         public Builder<S> onChange(Consumer<? super S> listener) {
             requireNonNull(listener, "listener");

@@ -8,7 +8,7 @@ import io.jangada.api.error.CommandRejectedException;
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.json.UnstorableException;
-import io.jangada.objects.outcome.OutcomeNode;
+import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.remote.RemoteClient;
 import io.jangada.session.ResultCodec;
 import java.io.IOException;
@@ -62,7 +62,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     /** Applies a command exactly once, as {@link Replicated#execute} does. */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
-        return call(true, requireNonNull(command, "command"), remote::propose);
+        return call(true, requireNonNull(command, "command"), json -> remote.propose(RequestCodec.remoteCommand(json)));
     }
 
     /** Runs a registered query. The result includes every command that had completed before. */
@@ -72,7 +72,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     /** Runs a registered query with another consistency. */
     public <R extends @Nullable Object> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {
-        return call(false, requireNonNull(query, "query"), bytes -> remote.read(level, bytes));
+        return call(false, requireNonNull(query, "query"), json -> remote.read(level, RequestCodec.remoteQuery(json)));
     }
 
     /** Sets the class loader of this application for a callback, because all clients of a JVM share their threads. */
@@ -95,8 +95,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
         } catch (UnstorableException e) {
             return CompletableFuture.failedFuture(new CommandRejectedException(e.getMessage(), e));
         }
-        byte kind = isCommand ? OutcomeNode.CLIENT_COMMAND : ObjectModel.CLIENT_QUERY;
-        return ObjectModel.call(codec, request, json -> sender.apply(RequestCodec.framed(kind, json)), this::complete);
+        return ObjectModel.call(codec, request, sender, this::complete);
     }
 
     private RequestBindings bound(Object request, boolean isCommand) {

@@ -49,9 +49,9 @@ final class RunningObject<S> {
     void start(@Nullable String clientAddress, Consumer<RemoteServer.Builder<?>> serverSettings) throws IOException {
         try {
             if (clientAddress != null) {
-                RemoteServer.Builder<?> builder = RemoteServer.builder(member.nodeForClients(), ResultCodec.BYTES);
+                RemoteServer.Builder<byte[]> builder = RemoteServer.builder(member.node(), ResultCodec.BYTES);
                 serverSettings.accept(builder);
-                server = builder.queries(member::query).start(clientAddress);
+                server = builder.handler(member.handler()).start(clientAddress);
             }
             member.start();
             Runtime.getRuntime().addShutdownHook(atExit);

@@ -5,6 +5,7 @@ import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NodeFailedException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
+import io.jangada.objects.outcome.ReplyWaiters;
 import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionOptions;
@@ -20,15 +21,18 @@ final class SessionKeeper extends ReopeningSession<byte[]> {
     private static final long MAX_WAITING_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
     private final RaftNode<SessionReply<byte[]>> node;
+    private final ReplyWaiters waiters;
 
-    SessionKeeper(RaftNode<SessionReply<byte[]>> node, SessionOptions options, SessionClock clock) {
+    SessionKeeper(
+            RaftNode<SessionReply<byte[]>> node, ReplyWaiters waiters, SessionOptions options, SessionClock clock) {
         super(options, clock, MAX_WAITING_BYTES);
         this.node = node;
+        this.waiters = waiters;
     }
 
     @Override
     protected CompletableFuture<Session<byte[]>> open() {
-        return Session.open(node, options, clock);
+        return Session.open(node, waiters::around, options, clock);
     }
 
     @Override

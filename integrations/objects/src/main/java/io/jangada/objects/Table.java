@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.TableKey;
 import io.jangada.objects.outcome.KeySetView;
+import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.SharedTree;
 import io.jangada.objects.outcome.TableRows;
 import java.util.AbstractCollection;
@@ -13,6 +14,7 @@ import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.NoSuchElementException;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
     private static final int MAX_KEY_CHARS = 4_096;
+    private static final int PAGE_BYTES = 16 << 10;
     private static final ClassValue<TableKey> KEYS = new ClassValue<>() {
         @Override
         protected TableKey computeValue(Class<?> type) {
@@ -73,6 +76,29 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
         this.from = from;
         this.to = to;
         this.descending = descending;
+    }
+
+    /**
+     * Returns the rows of a table as consecutive small views, so that a query can read a table of any size.
+     *
+     * <pre>{@code
+     * for (Map<String, Account> page : Table.pages(bank.accounts)) {
+     *     cents += page.values().stream().mapToLong(account -> account.cents).sum();
+     * }
+     * }</pre>
+     *
+     * <p>When the next page starts, a query frees the unchanged rows that it has first read during the previous one, in
+     * any table. If it keeps such a row, that is a separate copy, which no limit counts. A command frees no rows.
+     *
+     * @param table a {@code Table} or a view of one, whose range and order apply
+     * @throws IllegalArgumentException if the map is of another class
+     */
+    public static <K, V> Iterable<NavigableMap<K, V>> pages(Map<K, V> table) {
+        if (!(requireNonNull(table, "table") instanceof Table<K, V> view)) {
+            throw new IllegalArgumentException("Cannot divide a "
+                    + table.getClass().getName() + " into pages. Pass a Table, or a view such as its subMap");
+        }
+        return () -> view.new Pages();
     }
 
     private static String stored(@Nullable Object key) {
@@ -400,12 +426,45 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
         };
     }
 
+    private final class Pages implements Iterator<NavigableMap<K, V>> {
+        private final Iterator<String> keys = cursor(stored -> stored);
+        private Runnable endPage = () -> {};
+
+        @Override
+        public boolean hasNext() {
+            return keys.hasNext();
+        }
+
+        @Override
+        public NavigableMap<K, V> next() {
+            String first = keys.next();
+            String last = first;
+            long bytes = costOf(first);
+            while (bytes < PAGE_BYTES && keys.hasNext()) {
+                last = keys.next();
+                bytes += costOf(last);
+            }
+            endPage.run();
+            endPage = rows.startPage();
+            return new Table<>(rows, descending ? last : first, after(descending ? first : last), descending);
+        }
+
+        private long costOf(String stored) {
+            return RowMap.costOf(stored, rows.index().get(stored));
+        }
+    }
+
     /** An entry whose {@code setValue} changes the table. */
     private final class Row extends SimpleEntry<K, V> {
         private static final long serialVersionUID = 1L;
 
         Row(String stored) {
-            super(existingKey(stored), (V) requireNonNull(rows.get(stored)));
+            this(stored, (V) requireNonNull(rows.get(stored)));
+        }
+
+        /** The row is read first, so that a query does not count its key twice. */
+        private Row(String stored, V value) {
+            super(existingKey(stored), value);
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.QueryCall;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.TableRows;
 import io.jangada.objects.outcome.TableSet;
@@ -53,6 +54,9 @@ final class WorkingCopy<S> {
         this.call = call;
         this.writes = writes;
         byte[] root = call.data.table(ROOT).rows().get("");
+        if (root != null && call instanceof QueryCall query) {
+            query.charge(root.length);
+        }
         this.storedRoot = root == null ? null : BindingScope.parse(root, 0);
         this.state = storedRoot == null
                 ? initial.get()
@@ -186,12 +190,37 @@ final class WorkingCopy<S> {
 
         @Override
         public void charge(long bytes) {
-            WorkingCopy.this.charge(bytes);
+            if (call instanceof QueryCall query) {
+                query.charge(bytes);
+            } else {
+                WorkingCopy.this.charge(bytes);
+            }
         }
 
         @Override
         public boolean retainsRows() {
-            return writes;
+            return writes || call instanceof QueryCall;
+        }
+
+        @Override
+        public @Nullable QueryCall query() {
+            return call instanceof QueryCall query ? query : null;
+        }
+
+        @Override
+        public boolean isUnchanged(String key, Object row, byte[] bytes) {
+            try {
+                byte[] current = encoded(row);
+                // Another release can have written the same row with other bytes.
+                return Arrays.equals(current, bytes) || Arrays.equals(current, encoded(rowOf(key, bytes)));
+            } catch (UnstorableException e) {
+                return false;
+            }
+        }
+
+        private byte[] encoded(Object row) {
+            return new BindingScope(BindingScope.Use.ROW)
+                    .write(binding.rows, row, null, "", BindingScope.MAX_MESSAGE_BYTES);
         }
     }
 }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,8 +126,21 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
     /** Opens a session that uses a node of this process. The session ends with the node. */
     public static <R extends @Nullable Object> CompletableFuture<Session<R>> open(
             RaftNode<SessionReply<R>> node, SessionOptions options, SessionClock clock) {
-        requireNonNull(node, "node");
-        return new Opening<>(new CommandSender<>(NodeProposer.to(node), true, options, clock), options, clock).start();
+        return open(node, UnaryOperator.identity(), options, clock);
+    }
+
+    /**
+     * Opens a session that uses a node of this process through a wrapper. The session ends with the node.
+     *
+     * @param wrapper gets the proposer for the node, and returns one that can delay or replace its replies
+     */
+    public static <R extends @Nullable Object> CompletableFuture<Session<R>> open(
+            RaftNode<SessionReply<R>> node,
+            UnaryOperator<Proposer<R>> wrapper,
+            SessionOptions options,
+            SessionClock clock) {
+        Proposer<R> proposer = wrapper.apply(NodeProposer.to(requireNonNull(node, "node")));
+        return new Opening<>(new CommandSender<>(proposer, true, options, clock), options, clock).start();
     }
 
     /**

@@ -1,18 +1,9 @@
 package io.jangada.objects.outcome;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The reply, the changes and the events of one run of a command. Replies are the same in both modes. */
+/** The reply, the changes and the events of one run of a command. */
 public final class CommandEffect {
-    /** The reply for a command whose result has been discarded. */
-    public static final byte UNKNOWN = 'U';
-
-    static final byte RESULT = 'R';
-    static final byte FAILED = 'F';
-    static final byte REJECTED = 'X';
-    static final byte OVERLOADED = 'O';
-
     final byte[] reply;
     final List<TableSet.Change> changes;
     final List<byte[]> events;
@@ -30,19 +21,15 @@ public final class CommandEffect {
 
     /** Returns the effect of a command that the library has rejected. */
     public static CommandEffect rejected(String reason) {
-        return none(reply(REJECTED, "The command had no effect. " + reason));
+        return none(RequestCodec.Reply.REJECTED.withText("The command had no effect. " + reason));
     }
 
-    static byte[] reply(byte kind, String text) {
-        return ("1" + (char) kind + text).getBytes(StandardCharsets.UTF_8);
-    }
-
-    byte kind() {
-        return reply[1];
+    RequestCodec.Reply kind() {
+        return RequestCodec.Reply.of(reply);
     }
 
     String text() {
-        return new String(reply, 2, reply.length - 2, StandardCharsets.UTF_8);
+        return RequestCodec.textOf(reply);
     }
 
     /** Returns an upper limit for its bytes in an outcome. */

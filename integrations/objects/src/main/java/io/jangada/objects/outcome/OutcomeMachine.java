@@ -242,12 +242,11 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
             if (kind == DROP) {
                 boolean exists = version.hasEvent(numberIn(request));
                 version = version.withoutEvent(numberIn(request));
-                return CommandEffect.reply(CommandEffect.RESULT, Boolean.toString(exists));
+                return RequestCodec.Reply.RESULT.withText(Boolean.toString(exists));
             } else if (kind != COMMAND && kind != LISTENER_COMMAND) {
                 throw otherFormat(request);
             } else if (version.requests.map().bytes() >= MAX_REQUEST_BYTES) {
-                return CommandEffect.reply(
-                        CommandEffect.OVERLOADED,
+                return RequestCodec.Reply.OVERLOADED.withText(
                         "32 MiB of commands wait for the leader, and this one had no effect. Send fewer at once");
             }
             if (term != termStart.term) {

@@ -88,9 +88,9 @@ final class PendingWork {
         }
         List<TableSet.Change> changes = new ArrayList<>(TimerRows.cancel(data, timer));
         changes.addAll(effect.changes);
-        if (effect.kind() == CommandEffect.FAILED) {
+        if (effect.kind() == RequestCodec.Reply.FAILED) {
             LOG.warn("The scheduled command \"{}\" has thrown an exception, and is removed: {}", timer, effect.text());
-        } else if (effect.kind() != CommandEffect.RESULT) {
+        } else if (effect.kind() != RequestCodec.Reply.RESULT) {
             long pauseMillis = Math.max(MIN_POSTPONEMENT_MILLIS, 2 * (dueMillis - plannedMillis));
             pauseMillis = harmful ? pauseMillis : Math.min(pauseMillis, MAX_POSTPONEMENT_MILLIS);
             LOG.warn("The scheduled command \"{}\" runs again in {} ms. {}", timer, pauseMillis, effect.text());

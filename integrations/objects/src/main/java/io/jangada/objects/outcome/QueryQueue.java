@@ -1,29 +1,42 @@
 package io.jangada.objects.outcome;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.ReadTimeoutException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs queries on a limited number of threads. A query is abandoned at its time limit, and frees its slot. */
-final class QueryQueue {
+/**
+ * Runs queries on a limited number of threads, within one memory budget. A query is abandoned at its time limit, and
+ * frees its slot. A cancelled one keeps its slot and its memory until then, unless it returns. Thread-safe.
+ */
+public final class QueryQueue {
+    /** Objects need about four times the memory of their JSON. */
+    public static final long DEFAULT_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
     private static final int MAX_THREADS = 16;
-    private static final int MAX_WAITING = 100_000;
+    private static final int REQUEST_OVERHEAD_BYTES = 512;
     private static final long SWEEP_NANOS = 250_000_000;
 
+    /** The data that a read of the node has seen. A later read has a higher number. */
+    public record Reading(long number, TableSet data) {}
+
     private record Task<Q extends @Nullable Object>(
-            TableSet data, Function<UserCall, Q> query, CompletableFuture<Q> result, long deadlineNanos) {
-        Runnable run(UserCall call) {
+            Function<QueryCall, Q> query, CompletableFuture<Q> result, long deadlineNanos) {
+        Runnable run(QueryCall call) {
             try {
                 Q value = query.apply(call);
                 return () -> result.complete(value);
@@ -34,27 +47,79 @@ final class QueryQueue {
     }
 
     private final Duration timeLimit;
+    private final QueryMemory memory;
+    private final Supplier<TableSet> current;
     private final Surroundings surroundings;
-    private final Queue<Task<?>> waiting = new ArrayDeque<>();
-    private final Map<UserCall, Task<?>> running = new LinkedHashMap<>();
+    private final AtomicLong readings = new AtomicLong();
+    private final Set<Task<?>> waiting = new LinkedHashSet<>();
+    private final Map<Task<?>, QueryCall> running = new LinkedHashMap<>();
+
+    /**
+     * The latest reading of a waiting query. It is recent enough for all of them, so they keep no older data in memory.
+     */
+    private @Nullable Reading latest;
+
     private int threads;
     private boolean sweeps;
+    private boolean measures;
 
-    QueryQueue(Duration timeLimit, Surroundings surroundings) {
+    /**
+     * @param limitBytes the limit for the rows of one query, from which the budget of all follows
+     * @param current returns the data of the state machine, only to compare its memory
+     */
+    public QueryQueue(Duration timeLimit, long limitBytes, Supplier<TableSet> current, Surroundings surroundings) {
+        this.current = current;
         this.timeLimit = timeLimit;
+        this.memory = new QueryMemory(limitBytes);
         this.surroundings = surroundings;
     }
 
-    synchronized <Q extends @Nullable Object> CompletableFuture<Q> submit(TableSet data, Function<UserCall, Q> query) {
-        if (waiting.size() >= MAX_WAITING) {
-            return CompletableFuture.failedFuture(
-                    new OverloadedException(MAX_WAITING + " queries wait for a thread. Send fewer at once"));
+    /** Returns a reading of the current data. Call it inside a read of the node, which gives the readings an order. */
+    public Reading readingOf(TableSet data) {
+        return new Reading(readings.incrementAndGet(), data);
+    }
+
+    /** Runs a query on this data or later data. If the caller completes the returned future, the query stops. */
+    public <Q extends @Nullable Object> CompletableFuture<Q> submit(
+            CompletableFuture<Reading> data, int requestBytes, Function<QueryCall, Q> query) {
+        long bytes = (long) REQUEST_OVERHEAD_BYTES + requestBytes;
+        if (!memory.admit(bytes)) {
+            return CompletableFuture.failedFuture(new OverloadedException("The open queries have more than "
+                    + memory.limitBytes + " bytes of requests. Send fewer at once, or raise the heap size (-Xmx)"));
         }
-        Task<Q> task = new Task<>(
-                data, query, new CompletableFuture<>(), surroundings.clock().nanoTime() + timeLimit.toNanos());
+        CompletableFuture<Q> result = new CompletableFuture<>();
+        data.whenComplete((reading, failure) -> {
+            result.whenComplete((value, why) -> memory.release(bytes));
+            if (failure == null) {
+                add(new Task<>(query, result, surroundings.clock().nanoTime() + timeLimit.toNanos()), reading);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    private synchronized void add(Task<?> task, Reading reading) {
+        if (latest == null || reading.number > latest.number) {
+            latest = reading;
+        }
         waiting.add(task);
+        task.result.whenComplete((value, why) -> stop(task));
         schedule();
-        return task.result;
+    }
+
+    private synchronized void stop(Task<?> task) {
+        stopWaiting(task);
+        QueryCall call = running.get(task);
+        if (call != null) {
+            call.abandon();
+        }
+    }
+
+    private void stopWaiting(Task<?> task) {
+        if (waiting.remove(task) && waiting.isEmpty()) {
+            latest = null;
+        }
     }
 
     private void schedule() {
@@ -71,20 +136,22 @@ final class QueryQueue {
     private void work() {
         while (true) {
             Task<?> task;
-            UserCall call;
+            QueryCall call;
             synchronized (this) {
-                task = waiting.poll();
-                if (task == null) {
+                if (waiting.isEmpty()) {
                     threads--;
                     return;
                 }
-                call = new UserCall(task.data, 0);
-                running.put(call, task);
+                task = waiting.iterator().next();
+                call = new QueryCall(
+                        requireNonNull(latest).data, surroundings.clock().nanoTime(), memory);
+                stopWaiting(task);
+                running.put(task, call);
             }
             Runnable completion = task.run(call);
             call.end();
             synchronized (this) {
-                if (running.remove(call) == null) {
+                if (running.remove(task) == null) {
                     return;
                 }
             }
@@ -96,15 +163,48 @@ final class QueryQueue {
         long nowNanos = surroundings.clock().nanoTime();
         for (Task<?> late : remove(task -> nowNanos - task.deadlineNanos >= 0)) {
             late.result.completeExceptionally(new ReadTimeoutException("The query has not returned within "
-                    + timeLimit.toMillis() + " ms. Read fewer rows, or raise the deadline in the options"));
+                    + timeLimit.toMillis() + " ms. Read fewer rows, send fewer large queries at once, or raise the"
+                    + " deadline in the options of the member"));
         }
         synchronized (this) {
             sweeps = false;
             schedule();
+            Map<Task<?>, QueryCall> slow = new LinkedHashMap<>(running);
+            slow.values().removeIf(call -> call.isOver() || nowNanos - call.startNanos < SWEEP_NANOS);
+            if (slow.size() > 1 && !measures) {
+                measures = true;
+                surroundings.threads().execute(() -> limitReplacedRows(slow));
+            }
         }
     }
 
-    void close() {
+    /**
+     * Stops the queries that keep too many rows in memory which commands have replaced. The oldest one can keep a whole
+     * state, as a snapshot does.
+     */
+    private void limitReplacedRows(Map<Task<?>, QueryCall> slow) {
+        TableSet now = current.get();
+        TableSet previous = slow.values().iterator().next().data;
+        long leftBytes = memory.limitBytes;
+        for (Map.Entry<Task<?>, QueryCall> each : slow.entrySet()) {
+            long bytes = each.getValue().data.ownBytes(previous, now);
+            if (bytes <= leftBytes) {
+                leftBytes -= bytes;
+                previous = each.getValue().data;
+            } else {
+                each.getKey()
+                        .result
+                        .completeExceptionally(new OverloadedException("Slow queries keep more than "
+                                + memory.limitBytes + " bytes of replaced rows in memory. Send fewer at once"));
+            }
+        }
+        synchronized (this) {
+            measures = false;
+        }
+    }
+
+    /** Fails the open queries, after the node has been closed. */
+    public void close() {
         for (Task<?> open : remove(task -> true)) {
             open.result.completeExceptionally(new NodeClosedException("The object was closed. Use another member"));
         }
@@ -112,17 +212,17 @@ final class QueryQueue {
 
     private synchronized List<Task<?>> remove(Predicate<Task<?>> condition) {
         List<Task<?>> removed = new ArrayList<>();
-        for (Map.Entry<UserCall, Task<?>> each : List.copyOf(running.entrySet())) {
-            if (condition.test(each.getValue())) {
-                removed.add(each.getValue());
-                each.getKey().abandon();
-                running.remove(each.getKey());
+        for (Task<?> task : List.copyOf(running.keySet())) {
+            if (condition.test(task)) {
+                QueryCall call = requireNonNull(running.remove(task));
+                call.abandon();
+                memory.remove(call);
                 threads--;
+                removed.add(task);
             }
         }
-        while (!waiting.isEmpty() && condition.test(waiting.peek())) {
-            removed.add(waiting.remove());
-        }
+        waiting.stream().takeWhile(condition).forEach(removed::add);
+        removed.forEach(this::stopWaiting);
         return removed;
     }
 }

@@ -1,6 +1,9 @@
 package io.jangada.objects.outcome;
 
 import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.session.Proposer;
+import io.jangada.session.SessionOptions;
+import io.jangada.session.SessionReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,10 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 /** The callers on this member whose requests have a number, but no outcome yet. Thread-safe. */
-final class ReplyWaiters implements OutcomeMachine.Observer {
+public final class ReplyWaiters implements OutcomeMachine.Observer {
     private static final long SWEEP_NANOS = 250_000_000;
-    private static final byte[] LOST = CommandEffect.reply(
-            CommandEffect.UNKNOWN,
+    private static final byte[] LOST = RequestCodec.Reply.UNKNOWN.withText(
             "The result of the command is lost, because this member has lagged too long or the group was restored."
                     + " Read whether the command took effect before you repeat it");
 
@@ -25,9 +27,41 @@ final class ReplyWaiters implements OutcomeMachine.Observer {
     private final Map<Long, Waiter> waiters = new LinkedHashMap<>();
     private boolean sweeps;
 
-    ReplyWaiters(OutcomeMachine machine, Surroundings surroundings) {
+    public ReplyWaiters(OutcomeMachine machine, Surroundings surroundings) {
         this.machine = machine;
         this.surroundings = surroundings;
+        machine.observers.add(this);
+    }
+
+    /** Returns a proposer whose replies are those of the outcomes. */
+    public Proposer<byte[]> around(Proposer<byte[]> node) {
+        return new Proposer<>() {
+            @Override
+            public CompletableFuture<SessionReply<byte[]>> propose(byte[] command) {
+                return propose(command, SessionOptions.DEFAULT.attemptTimeout());
+            }
+
+            @Override
+            public CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
+                return outcomeOf(node.propose(command, timeout), timeout);
+            }
+        };
+    }
+
+    /**
+     * Replaces the number of an accepted request by the reply of its outcome. A session that repeats a request gets the
+     * same number, and so the same reply.
+     */
+    public CompletableFuture<SessionReply<byte[]>> outcomeOf(
+            CompletableFuture<SessionReply<byte[]>> proposal, Duration timeout) {
+        return proposal.thenCompose(reply -> {
+            if (reply instanceof SessionReply.Done<byte[]> done
+                    && OutcomeMachine.kindOf(done.result()) == OutcomeMachine.ACCEPTED) {
+                return await(OutcomeMachine.numberIn(done.result()), timeout)
+                        .thenApply(result -> new SessionReply.Done<>(result, done.duplicate()));
+            }
+            return CompletableFuture.completedFuture(reply);
+        });
     }
 
     synchronized CompletableFuture<byte[]> await(long number, Duration timeout) {
@@ -87,7 +121,8 @@ final class ReplyWaiters implements OutcomeMachine.Observer {
         }
     }
 
-    void close() {
+    /** Fails the open calls, after the node has been closed. */
+    public void close() {
         fail(remove((number, waiter) -> true));
     }
 

@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class SharedTree<V> extends AbstractMap<String, V> {
     private static final int MAX_WEIGHT_RATIO = 3;
     private static final int DOUBLE_ROTATION_RATIO = 2;
+    private static final int NODE_BYTES = 32;
 
     private record Node<V>(
             String key,
@@ -95,14 +97,39 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
 
     @Override
     public @Nullable V get(@Nullable Object key) {
+        Node<V> node = find((String) requireNonNull(key));
+        return node == null ? null : node.value;
+    }
+
+    private @Nullable Node<V> find(String key) {
         for (Node<V> node = root; node != null; ) {
-            int order = ((String) requireNonNull(key)).compareTo(node.key);
+            int order = key.compareTo(node.key);
             if (order == 0) {
-                return node.value;
+                return node;
             }
             node = order < 0 ? node.left : node.right;
         }
         return null;
+    }
+
+    /** Returns the memory that this map shares with neither of two other versions. It visits no shared subtree. */
+    long ownBytes(SharedTree<V> one, SharedTree<V> other, ToLongBiFunction<String, V> entryBytes) {
+        return ownBytes(root, one, other, entryBytes);
+    }
+
+    private static boolean isEither(Object part, @Nullable Object one, @Nullable Object other) {
+        return part == one || part == other;
+    }
+
+    private static <V> long ownBytes(
+            @Nullable Node<V> node, SharedTree<V> one, SharedTree<V> other, ToLongBiFunction<String, V> entryBytes) {
+        if (node == null || isEither(node, one.find(node.key), other.find(node.key))) {
+            return 0;
+        }
+        boolean sharesValue = isEither(node.value, one.get(node.key), other.get(node.key));
+        return (sharesValue ? NODE_BYTES : entryBytes.applyAsLong(node.key, node.value))
+                + ownBytes(node.left, one, other, entryBytes)
+                + ownBytes(node.right, one, other, entryBytes);
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.jangada.objects.outcome;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,6 +18,9 @@ public final class TableRows {
     /** Marks a row that exists only as an object. */
     private static final byte[] NOT_ENCODED = {};
 
+    /** The share of a decoded key in the memory of a query, without its characters. */
+    private static final int KEY_BYTES = 32;
+
     /** Connects a table to stored rows. */
     public interface Source {
         Object keyOf(String stored);
@@ -25,8 +30,15 @@ public final class TableRows {
         /** Called for each access, with the memory that it retains. An exception ends the access. */
         void charge(long bytes);
 
-        /** Returns whether decoded rows are retained, so that their changes can be stored. */
+        /** Returns whether decoded rows are retained, so that their changes are seen. False only for listeners. */
         boolean retainsRows();
+
+        /** Returns the query that reads the table, or null. */
+        @Nullable
+        QueryCall query();
+
+        /** Returns whether a row of a query still has the value that it got from these bytes. */
+        boolean isUnchanged(String stored, Object row, byte[] bytes);
     }
 
     /** The keys and values that may differ from the stored ones. */
@@ -34,6 +46,9 @@ public final class TableRows {
 
     /** The keys of removed rows. They may have been added again. */
     public final SortedSet<String> removed = new TreeSet<>();
+
+    /** The keys that a query has read without their rows. Each counts once. */
+    private final Set<String> countedKeys = new HashSet<>();
 
     private SharedTree<byte[]> index = RowMap.EMPTY.rows();
     private @Nullable Source source;
@@ -67,7 +82,22 @@ public final class TableRows {
 
     public synchronized Object keyOf(String stored) {
         Map.Entry<Object, Object> row = touched.get(stored);
-        return row != null ? row.getKey() : requireNonNull(source).keyOf(stored);
+        if (row != null) {
+            return row.getKey();
+        }
+        Source from = requireNonNull(source);
+        QueryCall query = from.query();
+        if (query != null && !countedKeys.contains(stored)) {
+            long cost = (long) KEY_BYTES + stored.length();
+            query.charge(cost);
+            countedKeys.add(stored);
+            query.freeAfterPage(cost, () -> releaseKey(stored));
+        }
+        return from.keyOf(stored);
+    }
+
+    private synchronized boolean releaseKey(String stored) {
+        return countedKeys.remove(stored);
     }
 
     public synchronized @Nullable Object get(String stored) {
@@ -77,12 +107,34 @@ public final class TableRows {
             return row == null ? null : row.getValue();
         }
         Source from = requireNonNull(source);
+        if (!from.retainsRows()) {
+            return from.rowOf(stored, bytes);
+        }
+        long cost = RowMap.costOf(stored, bytes);
+        from.charge(cost);
         Object value = from.rowOf(stored, bytes);
-        if (from.retainsRows()) {
-            from.charge(RowMap.costOf(stored, bytes));
-            touched.put(stored, Map.entry(from.keyOf(stored), value));
+        touched.put(stored, Map.entry(from.keyOf(stored), value));
+        QueryCall query = from.query();
+        if (query != null) {
+            query.freeAfterPage(cost, () -> releaseRow(stored));
         }
         return value;
+    }
+
+    /** Removes a decoded row unless the query has changed it, and returns whether it did. */
+    private synchronized boolean releaseRow(String stored) {
+        Map.Entry<Object, Object> row = touched.get(stored);
+        byte[] bytes = index.get(stored);
+        if (row == null || bytes == null || bytes.length == NOT_ENCODED.length) {
+            return false;
+        }
+        return requireNonNull(source).isUnchanged(stored, row.getValue(), bytes) && touched.remove(stored) != null;
+    }
+
+    /** Starts a page of a scan. The returned action frees the unchanged rows that a query has read since. */
+    public synchronized Runnable startPage() {
+        QueryCall query = source == null ? null : source.query();
+        return query == null ? () -> {} : query.startPage();
     }
 
     public synchronized void put(String stored, Object key, Object value) {

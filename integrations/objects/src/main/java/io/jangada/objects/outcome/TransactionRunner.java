@@ -170,7 +170,7 @@ public final class TransactionRunner {
             } else if (work.waitedMillis(committed, clockMillis) > deadline.toMillis()) {
                 String reason = "The command has waited for more than " + deadline.toMillis()
                         + " ms, and had no effect. Look for slow commands in the log of the leader, or send fewer";
-                add(work, CommandEffect.none(CommandEffect.reply(CommandEffect.OVERLOADED, reason)), false);
+                add(work, CommandEffect.none(RequestCodec.Reply.OVERLOADED.withText(reason)), false);
             } else if (inherited.wasRunning(work)) {
                 add(work, CommandEffect.rejected(InheritedWork.REASON), true);
             } else if (inherited.contains(work)
@@ -229,8 +229,7 @@ public final class TransactionRunner {
     private CommandEffect withinLimits(PendingWork work, CommandEffect effect) {
         boolean ofListener = work.request[1] == OutcomeMachine.LISTENER_COMMAND;
         if (!effect.events.isEmpty() && machine.version().events().bytes() >= (ofListener ? 2 : 1) * MAX_EVENT_BYTES) {
-            return CommandEffect.none(CommandEffect.reply(
-                    CommandEffect.OVERLOADED,
+            return CommandEffect.none(RequestCodec.Reply.OVERLOADED.withText(
                     "The backlog of events is full, and the command had no effect. Check the listener, whose errors are"
                             + " in the log of the leader, or drop an event with Replicated.dropEvent"));
         }

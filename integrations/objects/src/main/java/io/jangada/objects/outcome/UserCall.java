@@ -3,7 +3,7 @@ package io.jangada.objects.outcome;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the user's code on a version of the data. Java cannot stop a thread, so a late run is abandoned. */
-public final class UserCall {
+public sealed class UserCall permits QueryCall {
     public final TableSet data;
     final long startNanos;
     private @Nullable Thread thread = Thread.currentThread();

@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.LocalNetwork;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
+import io.jangada.objects.Query;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.Table;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,19 +46,62 @@ final class ScanInSmallHeapTest {
     }
 
     /** Runs in a heap of 64 MB. */
-    public static void main(String[] arguments) throws IOException {
-        try (Replicated<Library> library = Replicated.transactional(Library::new)
-                .commands(Add.class, Scan.class)
-                .commandTimeLimit(Duration.ofSeconds(30))
-                .directory(Path.of(arguments[0], "member"))
-                .node(node -> node.self(1, "127.0.0.1:10001").network(new LocalNetwork()))
-                .start()) {
+    public static void main(String[] arguments) throws Exception {
+        try (Replicated<Library> library = builder(arguments[0]).start()) {
             for (int number = 0; number < 150; number++) {
                 library.execute(new Add(number)).join();
             }
             System.out.println(
                     library.execute(new Scan()).handle((done, why) -> why).join());
+            System.out.println(sixteen(library, state -> List.copyOf(state.books.values())));
+            System.out.println("fitting: " + sixteen(library, state -> firstBooks(state).size()));
+            System.out.println("paged: " + library.read(ScanInSmallHeapTest::lines).join());
         }
+        CountDownLatch whole = new CountDownLatch(1);
+        CountDownLatch rows = new CountDownLatch(150);
+        try (Replicated<Library> library = builder(arguments[0])
+                .onRowChange(state -> state.books, (number, book) -> rows.countDown())
+                .onChange(state -> {
+                    if (state.books.values().stream().mapToInt(List::size).sum() == 750_000) {
+                        whole.countDown();
+                    }
+                })
+                .start()) {
+            rows.await();
+            whole.await();
+            System.out.println("listeners: " + library.read(state -> state.books.size()).join());
+        }
+    }
+
+    private static Replicated.Builder<Library> builder(String folder) {
+        return Replicated.transactional(Library::new)
+                .commands(Add.class, Scan.class)
+                .commandTimeLimit(Duration.ofSeconds(30))
+                .options(options -> options.withDeadline(Duration.ofMinutes(2)))
+                .directory(Path.of(folder, "member"))
+                .node(node -> node.self(1, "127.0.0.1:10001").network(new LocalNetwork()));
+    }
+
+    /** Returns nearly as many rows as a query can hold. */
+    private static List<List<String>> firstBooks(Library library) {
+        return library.books.values().stream().limit(38).toList();
+    }
+
+    private static int lines(Library library) {
+        int lines = 0;
+        for (Map<Integer, List<String>> page : Table.pages(library.books)) {
+            lines += page.values().stream().mapToInt(List::size).sum();
+        }
+        return lines;
+    }
+
+    /** Runs a query on all threads, and returns the distinct results and failures. */
+    private static List<String> sixteen(Replicated<Library> library, Query<Library, Object> query) {
+        List<CompletableFuture<String>> all = Stream.generate(
+                        () -> library.read(query).handle((result, why) -> String.valueOf(why == null ? result : why)))
+                .limit(16)
+                .toList();
+        return all.stream().map(CompletableFuture::join).distinct().toList();
     }
 
     @Test
@@ -76,7 +122,9 @@ final class ScanInSmallHeapTest {
                 .start();
         try {
             assertThat(process.waitFor()).as(Files.readString(output)).isZero();
-            assertThat(output).content().contains("Use a range of keys");
+            assertThat(output)
+                    .content()
+                    .contains("several commands", "Table.pages", "fitting: [38]", "paged: 750000", "listeners: 150");
         } finally {
             process.destroyForcibly().waitFor();
         }

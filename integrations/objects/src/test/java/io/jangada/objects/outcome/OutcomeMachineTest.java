@@ -124,7 +124,6 @@ final class OutcomeMachineTest {
         follower.restore(
                 index, 1, new ByteArrayInputStream(bytesOf(machine.snapshot().orElseThrow())));
         ReplyWaiters waiters = new ReplyWaiters(follower, Surroundings.on(Runnable::run));
-        follower.observers.add(waiters);
         List<CompletableFuture<byte[]>> calls = List.of(expired, answered, open).stream()
                 .map(number -> waiters.await(number, Duration.ofMinutes(1)))
                 .toList();

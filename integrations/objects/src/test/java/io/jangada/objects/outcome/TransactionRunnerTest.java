@@ -74,7 +74,7 @@ final class TransactionRunnerTest {
             duringCommand.accept(letter);
             commandTimes.add(nowMillis);
             var change = new TableSet.Change("t", "", (lettersIn(call.data) + letter).getBytes(UTF_8));
-            return new CommandEffect(CommandEffect.reply(CommandEffect.RESULT, ""), List.of(change), List.of());
+            return new CommandEffect(RequestCodec.Reply.RESULT.withText(""), List.of(change), List.of());
         };
         Surroundings surroundings = new Surroundings(process, task -> process.after(1, task), () -> {
             throw new AssertionError("no command needs a random number");

@@ -1,0 +1,31 @@
+package io.jangada.objects;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.api.error.CommandRejectedException;
+import io.jangada.objects.outcome.ReplyWaiters;
+import io.jangada.objects.outcome.RequestCodec;
+import io.jangada.remote.RemoteHandler;
+import io.jangada.session.SessionReply;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Executes the commands and queries of remote clients on a member. */
+record ObjectHandler<S>(ObjectMember<S> member, ObjectModel<S> model, ReplyWaiters waiters)
+        implements RemoteHandler<byte[]> {
+    @Override
+    public CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
+        if (!RequestCodec.convertForLog(command)) {
+            return CompletableFuture.failedFuture(
+                    new CommandRejectedException("The bytes are no Command. Send it with a ReplicatedClient", null));
+        }
+        return waiters.outcomeOf(member.node().propose(command, timeout), timeout);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> read(ReadLevel level, byte[] query, Runnable started) {
+        return member.query(level, query.length, call -> {
+            started.run();
+            return model.query(query, call);
+        });
+    }
+}

@@ -1,0 +1,113 @@
+package io.jangada.objects.outcome;
+
+import io.jangada.session.SessionCommand;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/** Writes and parses requests and replies. Each has a character for its format, a letter, and JSON or text. */
+public final class RequestCodec {
+    public static final int HEADER_BYTES = 2;
+
+    /** The format of replies, and of the requests of remote clients. */
+    private static final byte FORMAT = '1';
+
+    private static final byte COMMAND = 'T';
+    private static final byte QUERY = 'V';
+
+    /** Clients of 0.7.0 use these letters for most classes. */
+    private static final byte PLAIN_COMMAND = 'C';
+
+    private static final byte PLAIN_QUERY = 'Q';
+
+    /** The kinds of replies. */
+    public enum Reply {
+        RESULT('R'),
+        /** The class, the location and the message of an exception follow, as lines. */
+        FAILED('F'),
+        REJECTED('X'),
+        OVERLOADED('O'),
+        /** The result of a query cannot be written. */
+        NO_RESULT('N'),
+        /** The result of a command has been discarded. */
+        UNKNOWN('U'),
+        /** Any bytes that are no reply. */
+        INVALID('?');
+
+        private static final Reply[] ALL = values();
+
+        private final byte letter;
+
+        Reply(char letter) {
+            this.letter = (byte) letter;
+        }
+
+        public static Reply of(byte[] reply) {
+            for (Reply kind : ALL) {
+                if (kind.letter == letterAt(reply, 0)) {
+                    return kind;
+                }
+            }
+            return INVALID;
+        }
+
+        public byte[] withJson(byte[] json) {
+            return framed(FORMAT, letter, json);
+        }
+
+        public byte[] withText(String text) {
+            return framed(FORMAT, letter, text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private RequestCodec() {}
+
+    public static String textOf(byte[] reply) {
+        return new String(reply, HEADER_BYTES, reply.length - HEADER_BYTES, StandardCharsets.UTF_8);
+    }
+
+    /** Returns a request for the log, with a letter of {@link OutcomeMachine}. */
+    public static byte[] forLog(byte kind, byte[] json) {
+        return framed(OutcomeMachine.FORMAT, kind, json);
+    }
+
+    public static byte[] remoteCommand(byte[] json) {
+        return framed(FORMAT, COMMAND, json);
+    }
+
+    public static byte[] remoteQuery(byte[] json) {
+        return framed(FORMAT, QUERY, json);
+    }
+
+    public static boolean isRemoteQuery(byte[] request) {
+        return letterAt(request, 0) == QUERY || letterAt(request, 0) == PLAIN_QUERY;
+    }
+
+    /**
+     * Changes a valid session command of a remote client into one for the log, in place. Returns false if its request
+     * is no command. So a client cannot send the other requests of a member, such as the command of a listener.
+     */
+    public static boolean convertForLog(byte[] sessionCommand) {
+        int start = SessionCommand.EXECUTE_HEADER_BYTES;
+        if (sessionCommand.length < start) {
+            return true; // It manages the session, and has no request.
+        } else if (letterAt(sessionCommand, start) != COMMAND && letterAt(sessionCommand, start) != PLAIN_COMMAND) {
+            return false;
+        }
+        sessionCommand[start] = OutcomeMachine.FORMAT;
+        sessionCommand[start + 1] = OutcomeMachine.COMMAND;
+        return true;
+    }
+
+    /** Returns the letter of the frame at this offset, or 0 if it has another format. */
+    private static int letterAt(byte[] bytes, int offset) {
+        return bytes.length >= offset + HEADER_BYTES && bytes[offset] == FORMAT ? bytes[offset + 1] : 0;
+    }
+
+    private static byte[] framed(byte format, byte letter, byte[] body) {
+        return ByteBuffer.allocate(HEADER_BYTES + body.length)
+                .put(format)
+                .put(letter)
+                .put(body)
+                .array();
+    }
+}
