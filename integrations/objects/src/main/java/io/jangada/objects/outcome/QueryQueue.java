@@ -88,14 +88,14 @@ public final class QueryQueue {
                     + memory.limitBytes + " bytes of requests. Send fewer at once, or raise the heap size (-Xmx)"));
         }
         CompletableFuture<Q> result = new CompletableFuture<>();
-        data.whenComplete((reading, failure) -> {
-            result.whenComplete((value, why) -> memory.release(bytes));
-            if (failure == null) {
-                add(new Task<>(query, result, surroundings.clock().nanoTime() + timeLimit.toNanos()), reading);
-            } else {
-                result.completeExceptionally(failure);
-            }
-        });
+        data.whenComplete((reading, failure) -> result.whenComplete((value, why) -> memory.release(bytes)))
+                .thenAccept(reading ->
+                        add(new Task<>(query, result, surroundings.clock().nanoTime() + timeLimit.toNanos()), reading))
+                .whenComplete((added, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(failure);
+                    }
+                });
         return result;
     }
 

@@ -11,14 +11,19 @@ import io.jangada.objects.CommandContext;
 import io.jangada.objects.Query;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.ReplicatedClient;
+import io.jangada.objects.Table;
 import io.jangada.remote.RemoteClient;
 import io.jangada.session.ResultCodec;
 import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,6 +35,7 @@ final class RemoteRequestsTest {
 
     static final class Counter {
         int count;
+        final NavigableMap<Long, String> titles = new Table<>();
     }
 
     record Add() implements Command<Counter, Integer> {
@@ -43,6 +49,26 @@ final class RemoteRequestsTest {
         @Override
         public Integer readFrom(Counter counter) {
             return counter.count;
+        }
+    }
+
+    record Fill() implements Command<Counter, Integer> {
+        @Override
+        public Integer applyTo(Counter counter, CommandContext context) {
+            LongStream.rangeClosed(1, 12).forEach(id -> counter.titles.put(id, "title"));
+            return counter.titles.size();
+        }
+    }
+
+    /** The pattern of the manual. */
+    record TitlesAfter(long id) implements Query<Counter, NavigableMap<Long, String>> {
+        @Override
+        public NavigableMap<Long, String> readFrom(Counter counter) {
+            NavigableMap<Long, String> next = new TreeMap<>();
+            counter.titles.tailMap(id, false).entrySet().stream()
+                    .limit(5)
+                    .forEach(row -> next.put(row.getKey(), row.getValue()));
+            return next;
         }
     }
 
@@ -67,8 +93,8 @@ final class RemoteRequestsTest {
         one.start(
                 0,
                 Replicated.transactional(Counter::new)
-                        .commands(Add.class)
-                        .queries(Count.class, Endless.class)
+                        .commands(Add.class, Fill.class)
+                        .queries(Count.class, TitlesAfter.class, Endless.class)
                         .options(options -> options.withDeadline(Duration.ofMinutes(10)))
                         .serve(address.get(0)));
     }
@@ -92,10 +118,18 @@ final class RemoteRequestsTest {
     }
 
     @Test
-    void aMemberStopsTheQueryOfAClosedClient() throws Exception {
+    void aClientFetchesRangesOfKeysAndItsCloseStopsAQuery() throws Exception {
         serve();
         CompletableFuture<Integer> result;
         try (ReplicatedClient<Counter> client = ReplicatedClient.start(address)) {
+            client.execute(new Fill()).join();
+            List<Long> ids = new ArrayList<>();
+            for (var next = client.read(new TitlesAfter(0)).join();
+                    !next.isEmpty();
+                    next = client.read(new TitlesAfter(next.lastKey())).join()) {
+                ids.addAll(next.keySet());
+            }
+            assertThat(ids).isEqualTo(LongStream.rangeClosed(1, 12).boxed().toList());
             result = client.read(new Endless());
             STARTED.await();
         }
