@@ -59,9 +59,9 @@ final class RunningObject<S> {
         try {
             startMember();
             if (clientAddress != null) {
-                RemoteServer.Builder<?> builder = RemoteServer.builder(member.nodeForClients(), ResultCodec.BYTES);
+                RemoteServer.Builder<byte[]> builder = RemoteServer.builder(member.node(), ResultCodec.BYTES);
                 serverSettings.accept(builder);
-                server = builder.queries(member::query).start(clientAddress);
+                server = builder.handler(member.handler()).start(clientAddress);
             }
         } catch (IOException | RuntimeException e) {
             close();

@@ -8,6 +8,7 @@ import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.QueryCall;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.TableRows;
 import io.jangada.objects.outcome.TableSet;
@@ -51,6 +52,9 @@ final class WorkingCopy<S> {
         this.defaults = defaults;
         this.scope = new BindingScope(BindingScope.Use.ROW, defaults);
         byte[] root = call.data.table(TableSet.ROOT).rows().get("");
+        if (root != null && call instanceof QueryCall query) {
+            query.charge(root.length);
+        }
         JsonNode storedRoot = root == null ? null : BindingScope.parse(root, 0);
         this.state = storedRoot == null
                 ? initial.get()
@@ -170,12 +174,37 @@ final class WorkingCopy<S> {
 
         @Override
         public void charge(long bytes) {
-            WorkingCopy.this.charge(bytes);
+            if (call instanceof QueryCall query) {
+                query.charge(bytes);
+            } else {
+                WorkingCopy.this.charge(bytes);
+            }
         }
 
         @Override
         public boolean retainsRows() {
-            return writes;
+            return writes || call instanceof QueryCall;
+        }
+
+        @Override
+        public @Nullable QueryCall query() {
+            return call instanceof QueryCall query ? query : null;
+        }
+
+        @Override
+        public boolean isUnchanged(String key, Object row, byte[] bytes) {
+            try {
+                byte[] current = encoded(row);
+                // Another release can have written the same row with other bytes.
+                return Arrays.equals(current, bytes) || Arrays.equals(current, encoded(rowOf(key, bytes)));
+            } catch (UnstorableException e) {
+                return false;
+            }
+        }
+
+        private byte[] encoded(Object row) {
+            return new BindingScope(BindingScope.Use.ROW)
+                    .write(binding.rows, row, "", BindingScope.MAX_MESSAGE_BYTES);
         }
     }
 }

@@ -110,7 +110,7 @@ final class SchemaRulesTest {
     }
 
     private static <S> S stateOf(Replicated.Builder<S> release, TableSet data) {
-        return release.setup().model().read(state -> state, new UserCall(opened(release, data), 0));
+        return release.setup().model().copyOf(new UserCall(opened(release, data), 0));
     }
 
     private static TableSet first(boolean hasSchema) {

@@ -292,14 +292,12 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
             if (kind == DROP) {
                 boolean exists = version.hasEvent(numberIn(request));
                 version = version.withoutEvent(numberIn(request));
-                return CommandEffect.reply(CommandEffect.RESULT, Boolean.toString(exists));
+                return RequestCodec.Reply.RESULT.withText(Boolean.toString(exists));
             } else if (kind != COMMAND && kind != LISTENER_COMMAND) {
                 throw otherFormat(request);
             } else if (version.requests.map().bytes() >= StateLimit.maxRequestBytes(version)) {
                 // The sessions count the length of this text, so it must be the same in all releases.
-                return CommandEffect.reply(
-                        CommandEffect.OVERLOADED,
-                        "Too many commands wait for the leader, and this call had no effect. Send fewer at once");
+                return RequestCodec.Reply.OVERLOADED.withText("Too many commands wait for the leader, and this call had no effect. Send fewer at once");
             }
             if (term != termStart.term) {
                 termStart = new TermStart(term, version.requests.last());

@@ -99,9 +99,9 @@ final class PendingWork {
         }
         List<TableSet.Change> changes = new ArrayList<>(TimerRows.cancel(data, timer));
         changes.addAll(effect.changes);
-        if (effect.kind() == CommandEffect.FAILED && effect.harm == Harm.NONE) {
+        if (effect.kind() == RequestCodec.Reply.FAILED && effect.harm == Harm.NONE) {
             LOG.warn("The scheduled command \"{}\" has thrown an exception, and is removed: {}", timer, effect.text());
-        } else if (effect.kind() != CommandEffect.RESULT) {
+        } else if (effect.kind() != RequestCodec.Reply.RESULT) {
             long pauseMillis = nextPauseMillis(effect.harm);
             LOG.warn("The scheduled command \"{}\" runs again in {} ms. {}", timer, pauseMillis, effect.text());
             long planned = effect.harm == Harm.MAY_END_JVM ? nowMillis + 2 * pauseMillis : nowMillis;

@@ -85,9 +85,7 @@ final class StateLimit {
         ObjectVersion version = machine.version();
         boolean ofListener = work.isOfListener();
         if (!effect.events.isEmpty() && version.events().bytes() >= (ofListener ? 2 : 1) * MAX_EVENT_BYTES) {
-            return CommandEffect.none(CommandEffect.reply(
-                    CommandEffect.OVERLOADED,
-                    "The backlog of events is full, and the command had no effect. Check the listener, whose errors are"
+            return CommandEffect.none(RequestCodec.Reply.OVERLOADED.withText("The backlog of events is full, and the command had no effect. Check the listener, whose errors are"
                             + " in the log of the leader, or drop an event with Replicated.dropEvent"));
         }
         long emitted = effect.eventBytes();

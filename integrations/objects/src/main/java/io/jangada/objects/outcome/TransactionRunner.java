@@ -159,7 +159,7 @@ public final class TransactionRunner {
             } else if (work.waitedMillis(committed, clock.groupMillis) > deadline.toMillis()) {
                 String reason = "The command has waited for more than " + deadline.toMillis()
                         + " ms, and had no effect. Look for slow commands in the log of the leader, or send fewer";
-                add(work, CommandEffect.none(CommandEffect.reply(CommandEffect.OVERLOADED, reason)));
+                add(work, CommandEffect.none(RequestCodec.Reply.OVERLOADED.withText(reason)));
             } else if (inherited.contains(work) && !InheritedWork.isIn(inherited.running(), work)) {
                 inherited.announce(work, committed, data);
                 propose();

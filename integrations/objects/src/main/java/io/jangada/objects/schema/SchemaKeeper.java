@@ -188,14 +188,11 @@ public final class SchemaKeeper {
     }
 
     /**
-     * Returns the data for a query: this version, or a later one that has the additions and migrations of this release.
+     * Returns a future that completes when the data has the additions and migrations of this release.
      *
      * @param waits false for a remote client, which tries another member if a migration is pending
      */
-    public CompletableFuture<TableSet> readable(TableSet data, boolean waits, Duration timeLimit) {
-        if (isReadable(data)) {
-            return CompletableFuture.completedFuture(data);
-        }
+    public CompletableFuture<?> whenReadable(boolean waits, Duration timeLimit) {
         CompletableFuture<TableSet> result = new CompletableFuture<>();
         surroundings.clock().after(timeLimit.toNanos(), () -> result.completeExceptionally(new ReadTimeoutException(
                 "This member serves after the leader has stored its schema or run its migrations, and that has not"
@@ -204,16 +201,21 @@ public final class SchemaKeeper {
         return result;
     }
 
-    private boolean isReadable(TableSet data) {
+    /**
+     * Returns whether a query may read this data.
+     *
+     * @param needsQuorum false if the query must also work before this member has caught up
+     */
+    public boolean isReadable(TableSet data, boolean needsQuorum) {
         Fit fit = release.fitOf(data);
-        return fit != null && (fit.isStored() || fit.equals(declined)) && phase == Phase.CHECKED && problemOf(data) == null;
+        return fit != null && (fit.isStored() || fit.equals(declined)) && (phase == Phase.CHECKED || !needsQuorum) && problemOf(data) == null;
     }
 
     private void await(CompletableFuture<TableSet> result, boolean waits) {
         CompletableFuture<Boolean> next = change.get();
         TableSet data = machine.version().data();
         String problem = problemOf(data);
-        if (isReadable(data)) {
+        if (isReadable(data, true)) {
             result.complete(data);
         } else if (problem != null || (!waits && standing() == Standing.WAITS)) {
             result.completeExceptionally(new NotLeaderException(
@@ -243,7 +245,7 @@ public final class SchemaKeeper {
     private void wake() {
         TableSet data = machine.version().data();
         boolean isAwaited = change.get().getNumberOfDependents() > 0;
-        if (isAwaited && isReadable(data)) {
+        if (isAwaited && isReadable(data, true)) {
             surroundings.threads().execute(this::recheck);
         }
         String problem = problemOf(data);
@@ -298,7 +300,7 @@ public final class SchemaKeeper {
                     .thenComposeAsync(reports -> act(standingsOf(reports)), surroundings.threads());
         } else if (fit == null) {
             return CompletableFuture.completedFuture(check(version));
-        } else if (isReadable(data) && (current == null || fit.isStored())) {
+        } else if (isReadable(data, true) && (current == null || fit.isStored())) {
             return CompletableFuture.completedFuture(true);
         } else if (current == null) {
             offer(data, fit);

@@ -75,7 +75,7 @@ final class TransactionRunnerTest {
             duringCommand.accept(letter);
             commandTimes.add(nowMillis);
             var change = new TableSet.Change("t", "", (lettersIn(call.data) + letter).getBytes(UTF_8));
-            return new CommandEffect(CommandEffect.reply(CommandEffect.RESULT, ""), List.of(change), List.of());
+            return new CommandEffect(RequestCodec.Reply.RESULT.withText(""), List.of(change), List.of());
         };
         Surroundings surroundings = new Surroundings(process, task -> process.after(1, task), () -> {
             throw new AssertionError("no command needs a random number");
@@ -171,7 +171,7 @@ final class TransactionRunnerTest {
     void aTimerIsRemovedAfterAnExceptionButNotAfterAWrappedError() {
         TableSet data = TableSet.EMPTY.with(TimerRows.schedule(TableSet.EMPTY, "timer", 0, 0, "2Ct".getBytes(UTF_8)));
         PendingWork timer = requireNonNull(PendingWork.firstTimer(data));
-        byte[] reply = CommandEffect.reply(CommandEffect.FAILED, "");
+        byte[] reply = RequestCodec.Reply.FAILED.withText("");
 
         assertThat(List.of(new TimeoutException(), new OutOfMemoryError()))
                 .map(cause -> CommandEffect.thrown(reply, new IllegalStateException(cause)))
@@ -196,7 +196,7 @@ final class TransactionRunnerTest {
         apply(SessionCommand.of(1, ++sequence, 0, majorityMillis, "2Lb".getBytes(UTF_8)));
         PendingWork ofCaller = requireNonNull(PendingWork.requestAfter(machine.version(), 0));
         PendingWork ofListener = requireNonNull(PendingWork.requestAfter(machine.version(), ofCaller.number));
-        byte[] reply = CommandEffect.reply(CommandEffect.RESULT, "");
+        byte[] reply = RequestCodec.Reply.RESULT.withText("");
         CommandEffect emits = new CommandEffect(reply, List.of(), List.of(new byte[1]));
         CommandEffect reads = CommandEffect.none(reply);
         assertThat(limit.check(ofCaller, emits, TableSet.EMPTY)).isSameAs(emits);
