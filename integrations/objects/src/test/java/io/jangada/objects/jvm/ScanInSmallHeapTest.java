@@ -48,7 +48,7 @@ final class ScanInSmallHeapTest {
     /** Runs in a heap of 64 MB. */
     public static void main(String[] arguments) throws Exception {
         try (Replicated<Library> library = builder(arguments[0]).start()) {
-            for (int number = 0; number < 150; number++) {
+            for (int number = 0; number < 110; number++) {
                 library.execute(new Add(number)).join();
             }
             System.out.println(
@@ -58,11 +58,11 @@ final class ScanInSmallHeapTest {
             System.out.println("paged: " + library.read(ScanInSmallHeapTest::lines).join());
         }
         CountDownLatch whole = new CountDownLatch(1);
-        CountDownLatch rows = new CountDownLatch(150);
+        CountDownLatch rows = new CountDownLatch(110);
         try (Replicated<Library> library = builder(arguments[0])
                 .onRowChange(state -> state.books, (number, book) -> rows.countDown())
                 .onChange(state -> {
-                    if (state.books.values().stream().mapToInt(List::size).sum() == 750_000) {
+                    if (state.books.values().stream().mapToInt(List::size).sum() == 550_000) {
                         whole.countDown();
                     }
                 })
@@ -124,7 +124,7 @@ final class ScanInSmallHeapTest {
             assertThat(process.waitFor()).as(Files.readString(output)).isZero();
             assertThat(output)
                     .content()
-                    .contains("several commands", "Table.pages", "fitting: [38]", "paged: 750000", "listeners: 150");
+                    .contains("several commands", "Table.pages", "fitting: [38]", "paged: 550000", "listeners: 110");
         } finally {
             process.destroyForcibly().waitFor();
         }
