@@ -14,6 +14,7 @@ module io.jangada.api {
             io.jangada.backup,
             io.jangada.kv,
             io.jangada.node,
+            io.jangada.objects,
             io.jangada.remote,
             io.jangada.rocksdb,
             io.jangada.server,

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -278,6 +279,11 @@ public final class Jangada<R extends @Nullable Object> extends ProtectedBuilder<
         requireNoHost("directory");
         stores.useFolder(requireNonNull(path, "path"));
         return this;
+    }
+
+    /** Returns the folder that {@link #directory(Path)} has set. */
+    public Optional<Path> directory() {
+        return Optional.ofNullable(stores.directory);
     }
 
     /**

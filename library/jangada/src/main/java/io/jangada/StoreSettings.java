@@ -40,6 +40,9 @@ final class StoreSettings {
     @Nullable
     Path initialState;
 
+    @Nullable
+    Path directory;
+
     /** Runs before empty stores and an empty state machine get the initial state. */
     Step beforeInitialState = () -> {};
 
@@ -47,7 +50,6 @@ final class StoreSettings {
     StoreFactory<Disk> disk;
 
     private @Nullable HostStores host;
-    private boolean onDisk;
     private boolean inMemory;
 
     interface Step {
@@ -65,7 +67,7 @@ final class StoreSettings {
 
     void useFolder(Path path) {
         disk = owner -> RealDisk.open(path);
-        onDisk = true;
+        directory = path;
     }
 
     void useMemory() {
@@ -76,7 +78,7 @@ final class StoreSettings {
 
     /** Fails if a setting would have no effect. */
     void check(Conflicts conflicts) {
-        conflicts.exclusive(onDisk && inMemory, "directory()", "inMemory()");
+        conflicts.exclusive(directory != null && inMemory, "directory()", "inMemory()");
         conflicts.disables(
                 customLog != null && logOptions.reserveBytes() != LogOptions.DEFAULT.reserveBytes(),
                 "logStore()",

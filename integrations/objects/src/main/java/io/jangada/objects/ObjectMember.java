@@ -94,7 +94,7 @@ final class ObjectMember<S> {
         }
     }
 
-    /** The other mode refuses a snapshot of this one when it starts, but a log only when it applies it. */
+    /** A start finds the format of the data in a snapshot, and without one must read the whole log. */
     boolean needsSnapshot() {
         return machine.version().isUsed() && node.newestSnapshot().isEmpty();
     }

@@ -3,10 +3,10 @@ package io.jangada.objects;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.error.CommandRejectedException;
+import io.jangada.objects.formatone.NewClasses;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Bindings;
-import io.jangada.objects.json.FormatOneState;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ChangeFeed;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * constructor lists all problems of the classes. Thread-safe.
  */
 final class ObjectModel<S> {
-    /** The letter of a remote query whose classes only this mode accepts. */
+    /** The letter of a remote query. */
     static final byte CLIENT_QUERY = 'V';
 
     private static final int MAX_TIMER_NAME_CHARS = 1_024;
@@ -105,9 +105,10 @@ final class ObjectModel<S> {
                 new WorkingCopy<>(state, () -> filled, new UserCall(TableSet.EMPTY, 0), true).changes(false));
     }
 
-    /** Returns the stored form of a state that the deprecated mode has written. */
-    TableSet dataOfFormatOne(byte[] json) {
-        return dataOf((S) FormatOneState.read(state, json));
+    /** Returns these classes for the data of format 1, whose discarded fields may be dropped. */
+    NewClasses forFormatOne(Set<String> discarded) {
+        return new NewClasses(
+                state, initial, commands, events, discarded, table -> ((Table<?, ?>) table).rows, ReplayContext::run);
     }
 
     /** Sends a request in a frame, and completes its future on the executor. */

@@ -6,17 +6,15 @@ import io.jangada.Jangada;
 import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
-import io.jangada.api.StateMachine;
-import io.jangada.objects.outcome.BackupConversion;
+import io.jangada.objects.formatone.BackupConversion;
+import io.jangada.objects.formatone.MovingNode;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.GuardedTasks;
-import io.jangada.objects.outcome.ModeCheck;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.objects.outcome.TransactionRunner;
 import io.jangada.remote.RemoteServer;
 import io.jangada.session.SessionOptions;
-import io.jangada.session.SessionReply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -304,35 +302,26 @@ public final class Replicated<S> implements AutoCloseable {
         }
 
         /**
-         * Converts a backup of the deprecated mode to one for these classes, from which a new group can start with
-         * {@link Jangada#initialState}. It keeps the undelivered events with their ids, and starts no member. It never
-         * replaces or deletes a file, and leaves no partial one under the name {@code converted}.
+         * Converts a backup of {@code Replicated.builder}, from release 0.6.0 or 0.7.0, to one for these classes. It
+         * starts no member, never replaces or deletes a file, and leaves no partial one under the name
+         * {@code converted}. {@link Jangada#initialState} accepts both files.
          *
-         * @param backup the output of {@link RaftNode#backup} for an object from {@link Replicated#builder}
          * @param converted the new file. It may exist if it has the same content
          * @throws IOException if a file cannot be used, or if the data does not fit these classes
          */
         public void convertBackup(Path backup, Path converted) throws IOException {
-            ObjectModel<S> model = setup().model();
             BackupConversion.run(
                     requireNonNull(backup, "backup"),
                     requireNonNull(converted, "converted"),
-                    model::dataOfFormatOne,
-                    model::eventOf);
-        }
-
-        private RaftNode<SessionReply<byte[]>> startNode(StateMachine<SessionReply<byte[]>> machine, ModeCheck mode)
-                throws IOException {
-            Jangada<SessionReply<byte[]>> node = Jangada.builder(machine);
-            nodeSettings.accept(node);
-            return mode.checked(node.start());
+                    setup().model().forFormatOne(Set.copyOf(discarded)));
         }
 
         private RunningObject<S> startMember() throws IOException {
             ObjectMember.Setup<S> setup = setup();
             OutcomeMachine machine = new OutcomeMachine();
             ExecutorService threads = Surroundings.newThreads();
-            var node = startNode(machine, machine.mode);
+            var node = MovingNode.start(
+                    machine, setup.model().forFormatOne(Set.copyOf(discarded)), nodeSettings, options.deadline());
             Surroundings surroundings = GuardedTasks.around(Surroundings.on(threads), node, machine);
             return new RunningObject<>(new ObjectMember<>(node, machine, setup, surroundings), threads);
         }

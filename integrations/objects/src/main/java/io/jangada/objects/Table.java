@@ -109,10 +109,12 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
     /** Returns the next or the previous key in the order of this view. */
     private @Nullable String near(String stored, boolean forwards, boolean inclusive) {
         boolean upwards = forwards != descending;
+        rows.watcher.accept(TableRows.Access.SEEK, "");
         return seek(upwards == inclusive ? stored : after(stored), upwards);
     }
 
     private @Nullable String end(boolean first) {
+        rows.watcher.accept(TableRows.Access.SEEK, "");
         return seek(null, first != descending);
     }
 
@@ -183,7 +185,7 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
 
     @Override
     public void clear() {
-        for (String stored = end(true); stored != null; stored = end(true)) {
+        for (String stored = seek(null, true); stored != null; stored = seek(null, true)) {
             rows.remove(stored);
         }
     }
@@ -371,6 +373,7 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
     private <T> Iterator<T> cursor(Function<String, T> element) {
         return new Iterator<>() {
             private @Nullable String last;
+            private Object keys = rows.index();
 
             private @Nullable String peek() {
                 return last == null ? end(true) : near(last, true, false);
@@ -387,6 +390,9 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
                 if (next == null) {
                     throw new NoSuchElementException("The table has no further row");
                 }
+                if (keys != rows.index()) {
+                    rows.watcher.accept(TableRows.Access.NEXT_AFTER_CHANGE, "");
+                }
                 last = next;
                 return element.apply(next);
             }
@@ -396,6 +402,7 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
                 if (last == null || !rows.remove(last)) {
                     throw new IllegalStateException("The iterator has no current row. Call next first");
                 }
+                keys = rows.index();
             }
         };
     }

@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.GroupId;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.FirstIdentity;
+import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
+import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
@@ -15,7 +17,10 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.device.RealDisk;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.file.FileNames;
+import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.log.LogFolder;
+import io.jangada.storage.snapshot.SnapshotStream;
+import io.jangada.storage.snapshot.StoredSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,6 +28,8 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The data folder of a node that does not run: inspects it, creates it from a snapshot, and recovers its group from the
@@ -32,6 +39,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * in the folder of the host, which must not run. Each method opens and closes it.
  */
 public final class NodeFolder {
+    private static final int READ_BYTES = 1 << 20;
+
     private final Path path;
 
     private NodeFolder(Path path) {
@@ -67,6 +76,39 @@ public final class NodeFolder {
      */
     public ForcedMembership.Survivor describe() throws IOException {
         return ForcedMembership.describe(path);
+    }
+
+    /**
+     * Reads the newest snapshot, and then the entries after it, including uncommitted ones. Changes nothing, and reads
+     * nothing unless the folder has a log of its own.
+     *
+     * @param snapshot gets the content if there is a snapshot, and returns whether to read the entries
+     * @throws IOException if the folder is damaged, or if its log is in use
+     */
+    public void read(Predicate<InputStream> snapshot, Consumer<Entry> entries) throws IOException {
+        if (!Files.isRegularFile(path.resolve(FileNames.IDENTITY))) {
+            return;
+        }
+        Disk disk = StoppedLog.diskOf(path, true);
+        List<String> names = FileNames.snapshotsIn(disk.list());
+        long next = 1;
+        if (!names.isEmpty()) {
+            StoredSnapshot newest = StoredSnapshot.load(disk, FolderIdentity.load(disk), names.get(names.size() - 1));
+            try (InputStream content = SnapshotStream.open(disk, newest, () -> {})) {
+                if (!snapshot.test(content)) {
+                    return;
+                }
+            }
+            next = newest.meta().index() + 1;
+        }
+        try (StoppedLog stopped = StoppedLog.open(path, true)) {
+            LogState log = stopped.log().recovered();
+            while (log.firstIndex() <= next && next <= log.lastIndex()) {
+                List<Entry> read = stopped.log().read(next, log.lastIndex(), READ_BYTES);
+                read.forEach(entries);
+                next += read.size();
+            }
+        }
     }
 
     /**

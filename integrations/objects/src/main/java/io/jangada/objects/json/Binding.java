@@ -253,8 +253,8 @@ public abstract class Binding {
         public final TableKey keys;
         public final Binding rows;
 
-        /** Reads a key of the deprecated mode. */
-        final Binding keysAsJson;
+        /** Reads a key from JSON, in a migration. */
+        public final Binding keysAsJson;
 
         OfTable(String name, Field field, TableKey keys, Binding keysAsJson, Binding rows) {
             super(field.getType());

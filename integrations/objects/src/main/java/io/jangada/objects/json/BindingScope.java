@@ -39,9 +39,7 @@ public final class BindingScope {
         /** Skips unknown fields, and accepts shared objects and any collection. Also for events. */
         RESULT,
         /** Reads a row that was just written, as {@link #RESULT} does, and refuses a copy in another order. */
-        CHECK,
-        /** Reads a state of the deprecated mode. Refuses unknown fields unless they are empty, and shared objects. */
-        CONVERSION
+        CHECK
     }
 
     /** The fields of one stored object that its class lacks. */
@@ -137,7 +135,6 @@ public final class BindingScope {
             if (++depth > MAX_DEPTH) {
                 throw tooDeep();
             }
-            requireNoReference(binding, value);
             binding.require(!value.isNull() || !binding.type.isPrimitive());
             return value.isNull() ? null : binding.read(value, this);
         } catch (UnstorableException e) {
@@ -147,13 +144,6 @@ public final class BindingScope {
                     .in(path);
         } finally {
             depth--;
-        }
-    }
-
-    /** Fails at the number with which the deprecated mode refers to an earlier mutable object. */
-    void requireNoReference(Binding binding, JsonNode value) {
-        if (use == Use.CONVERSION && value.isInt() && !(binding instanceof Binding.OfScalar)) {
-            throw FormatOneState.shared();
         }
     }
 

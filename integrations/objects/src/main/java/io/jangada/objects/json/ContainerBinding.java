@@ -210,16 +210,11 @@ final class ContainerBinding extends Binding {
         return initial.equals(stored) || items.equals(new ArrayList<>(ContainerKind.itemsOf(stored)));
     }
 
-    static @Nullable ContainerKind kindNamed(@Nullable String name) {
-        return name != null && KINDS.contains(name) ? ContainerKind.valueOf(name) : null;
-    }
-
     private static ContainerKind kindOf(JsonNode json) {
         return ContainerKind.valueOf(json.get(0).asText().replace(FROZEN, ""));
     }
 
     private List<?> readItems(JsonNode json, BindingScope in) {
-        in.requireNoReference(this, json);
         require(json.isArray() && !json.isEmpty() && (json.size() - 1) % parts.size() == 0);
         require(Map.class.isAssignableFrom(kindOf(json).type) == Map.class.isAssignableFrom(type));
         List<@Nullable Object> items = new ArrayList<>(json.size());

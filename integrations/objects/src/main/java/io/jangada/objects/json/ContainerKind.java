@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The classes of collections and maps that can be restored with the same order and behaviour. The names are stored. The
  * items of a map are its keys and values in turn.
  */
-enum ContainerKind {
+public enum ContainerKind {
     // The first kind that fits a declared type is its default.
     LIST(ArrayList.class),
     SET(LinkedHashSet.class),
@@ -75,7 +75,7 @@ enum ContainerKind {
         BY_CLASS.put("kotlin.collections.EmptyMap", SMALL_MAP);
     }
 
-    final Class<?> type;
+    public final Class<?> type;
 
     ContainerKind(Class<?> type) {
         this.type = type;
@@ -90,7 +90,7 @@ enum ContainerKind {
     }
 
     /** Returns the kind that restores this container exactly, or null. */
-    static @Nullable ContainerKind of(Object value) {
+    public static @Nullable ContainerKind of(Object value) {
         ContainerKind kind = value instanceof EnumSet
                 ? ENUM_SET
                 : BY_CLASS.get(value.getClass().getName());
@@ -160,7 +160,7 @@ enum ContainerKind {
         return probe.keySet().iterator().next().equals(2);
     }
 
-    static Collection<?> itemsOf(Object container) {
+    public static Collection<?> itemsOf(Object container) {
         if (container instanceof Collection<?> elements) {
             return elements;
         }

@@ -142,9 +142,6 @@ final class FieldsBinding extends Binding {
             if (!parts.containsKey(field) && !discarded.contains(name + "." + field)) {
                 if (in.use == BindingScope.Use.COMMAND && !BindingScope.isEmpty(json.get(field))) {
                     throw unknownField(field, "it has a value in ");
-                } else if (in.use == BindingScope.Use.CONVERSION && !BindingScope.isEmpty(json.get(field))) {
-                    throw new UnstorableException("the backup has a value in " + name + "." + field + ", which these"
-                            + " classes lack. After a rename, add @StoredName. To drop it, pass it to discardFields");
                 }
                 unknown.put(field, json.get(field));
             }

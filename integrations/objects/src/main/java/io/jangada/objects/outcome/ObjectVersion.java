@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One immutable version of the replicated state. A query or a snapshot holds it without blocking anything. */
 public final class ObjectVersion implements StateSnapshot {
+    /** The first bytes of a snapshot in each format. */
+    public static final int MAGIC = 0x4A4F424A;
+
     /** Numbers of requests and ids of events follow the time, so that a restored group does not repeat them. */
     static final int NUMBERS_PER_MILLI = 1_000;
 
@@ -197,7 +200,7 @@ public final class ObjectVersion implements StateSnapshot {
     @Override
     public void writeTo(OutputStream target) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target));
-        out.writeInt(ModeCheck.MAGIC);
+        out.writeInt(MAGIC);
         out.writeByte(OutcomeMachine.FORMAT);
         head.writeTo(out);
         requests.writeTo(out);
@@ -212,9 +215,12 @@ public final class ObjectVersion implements StateSnapshot {
         out.flush();
     }
 
-    static ObjectVersion readFrom(InputStream source, ModeCheck mode) throws IOException {
+    static ObjectVersion readFrom(InputStream source) throws IOException {
         DataInputStream in = new DataInputStream(source);
-        mode.read(in, OutcomeMachine.FORMAT);
+        if (in.readInt() != MAGIC || in.readByte() != OutcomeMachine.FORMAT) {
+            throw new IOException("The snapshot is not from a replicated object in format 2. Use the program that"
+                    + " wrote it. For a backup of Replicated.builder, start a new group with initialState");
+        }
         BatchOutcome.Head head = BatchOutcome.Head.readFrom(in);
         Series requests = Series.readFrom(in);
         RowMap replies = RowMap.readFrom(in);

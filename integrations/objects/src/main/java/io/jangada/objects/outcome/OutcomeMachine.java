@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of the transactional mode. It is a function of bytes, and runs no code of the user.
+ * The state machine of a replicated object. It is a function of bytes, and runs no code of the user.
  *
  * <p>Requests arrive in sessions, and only get a number. The entries of the leader need no session, because a
  * repetition has no effect.
@@ -65,7 +65,6 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     /** The term of the latest request, and the highest number from before that term. */
     private record TermStart(long term, long lastRequest) {}
 
-    public final ModeCheck mode = new ModeCheck();
     final List<Observer> observers = new CopyOnWriteArrayList<>();
     private final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(new Requests(), ResultCodec.BYTES);
     private volatile ObjectVersion version = ObjectVersion.EMPTY;
@@ -117,12 +116,9 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         return reply instanceof SessionReply.Done<byte[]> done && done.result()[0] == 1;
     }
 
-    private static IllegalStateException otherFormat(byte[] entry) {
-        return new IllegalStateException(
-                entry.length > 0 && entry[0] == '1'
-                        ? ModeCheck.otherFormat('1', FORMAT)
-                        : "The entry is not from a replicated object in format 2. "
-                                + "Use the program that wrote it, and skip no entry");
+    private static IllegalStateException otherFormat() {
+        return new IllegalStateException("The entry is not from a replicated object in format 2. Use the program that"
+                + " wrote it, and skip no entry");
     }
 
     @Override
@@ -153,7 +149,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
             case OUTCOME -> applyOutcome(entry);
             case DELIVERED -> removeEventsUpTo(numberIn(entry));
             case ASIDE, BACK -> moveEvents(entry);
-            default -> throw otherFormat(entry);
+            default -> throw otherFormat();
         };
     }
 
@@ -244,7 +240,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
                 version = version.withoutEvent(numberIn(request));
                 return CommandEffect.reply(CommandEffect.RESULT, Boolean.toString(exists));
             } else if (kind != COMMAND && kind != LISTENER_COMMAND) {
-                throw otherFormat(request);
+                throw otherFormat();
             } else if (version.requests.map().bytes() >= MAX_REQUEST_BYTES) {
                 return CommandEffect.reply(
                         CommandEffect.OVERLOADED,
@@ -266,7 +262,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
         @Override
         public void restore(long index, long term, InputStream snapshot) throws IOException {
-            version = ObjectVersion.readFrom(snapshot, mode);
+            version = ObjectVersion.readFrom(snapshot);
         }
     }
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,19 @@ public final class TableRows {
         /** Returns whether decoded rows are retained, so that their changes can be stored. */
         boolean retainsRows();
     }
+
+    /** A use of a table. {@code SEEK} depends on the order of the keys. */
+    public enum Access {
+        GET,
+        ADD,
+        REPLACE,
+        REMOVE,
+        SEEK,
+        NEXT_AFTER_CHANGE
+    }
+
+    /** Gets each access after it has happened, with its key or an empty one. */
+    public BiConsumer<Access, String> watcher = (access, key) -> {};
 
     /** The keys and values that may differ from the stored ones. */
     public final Map<String, Map.Entry<Object, Object>> touched = new TreeMap<>();
@@ -72,6 +86,7 @@ public final class TableRows {
 
     public synchronized @Nullable Object get(String stored) {
         byte[] bytes = index().get(stored);
+        watcher.accept(Access.GET, stored);
         Map.Entry<Object, Object> row = touched.get(stored);
         if (row != null || bytes == null) {
             return row == null ? null : row.getValue();
@@ -88,9 +103,11 @@ public final class TableRows {
     public synchronized void put(String stored, Object key, Object value) {
         charge(touched.containsKey(stored) ? 0 : RowMap.costOf(stored, NOT_ENCODED));
         touched.put(stored, Map.entry(key, value));
-        if (!index.containsKey(stored)) {
+        boolean isNew = !index.containsKey(stored);
+        if (isNew) {
             index = index.with(stored, NOT_ENCODED);
         }
+        watcher.accept(isNew ? Access.ADD : Access.REPLACE, stored);
     }
 
     /** Removes a row without decoding it, and returns whether it existed. */
@@ -103,6 +120,7 @@ public final class TableRows {
         }
         index = index.with(stored, null);
         touched.remove(stored);
+        watcher.accept(Access.REMOVE, stored);
         return true;
     }
 }

@@ -85,7 +85,7 @@ final class OutcomeMachineTest {
                 "00000000",
                 "00000001 00022e74 00000001 00016b 00000001 37");
         assertThat(bytesOf(machine.version())).isEqualTo(snapshot);
-        assertThat(bytesOf(ObjectVersion.readFrom(new ByteArrayInputStream(snapshot), new ModeCheck())))
+        assertThat(bytesOf(ObjectVersion.readFrom(new ByteArrayInputStream(snapshot))))
                 .isEqualTo(snapshot);
     }
 
@@ -153,8 +153,8 @@ final class OutcomeMachineTest {
     }
 
     @Test
-    void logOfTheOtherModeIsRefused() {
-        assertThatThrownBy(() -> request(1, "1Sstate Bank")).hasMessageContaining("written with Replicated.builder");
+    void logOfAnotherFormatIsRefused() {
+        assertThatThrownBy(() -> request(1, "1Sstate Bank")).hasMessageContaining("in format 2");
     }
 
     @Test

@@ -1,0 +1,70 @@
+package io.jangada.objects.formatone;
+
+import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.DurableFiles;
+import io.jangada.api.spi.Backup;
+import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.objects.json.UnstorableException;
+import io.jangada.storage.PortableSnapshot;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/** Converts a backup of format 1 to one of format 2. */
+public final class BackupConversion {
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private BackupConversion() {}
+
+    /** Writes the converted backup, at the index and the term of the original. */
+    public static void run(Path backup, Path converted, NewClasses classes) throws IOException {
+        try (InputStream in = Files.newInputStream(backup)) {
+            PortableSnapshot source = PortableSnapshot.open(in);
+            SnapshotMeta meta = source.meta();
+            OldLog old = new OldLog();
+            old.sessions.restore(meta.index(), meta.term(), whole(source.content()));
+            if (!old.exists) {
+                throw new IOException("it was not written with Replicated.builder. Pass a backup of the old group");
+            }
+            TailReplay replay = new TailReplay(classes, old);
+            publish(replay.run(List.of()), new LogPosition(meta.index(), meta.term()), converted);
+            replay.notes.forEach(LoggerFactory.getLogger(BackupConversion.class)::warn);
+        } catch (IOException | UnstorableException e) {
+            // The message of the file system is often only a path.
+            String cause = e instanceof FileSystemException ? e + ". Check the path" : e.getMessage();
+            throw new IOException("Cannot convert the backup " + backup + ": " + cause, e);
+        }
+    }
+
+    /** Reads the whole content first, because its checksum is verified at its end. */
+    private static InputStream whole(Backup pieces) throws IOException {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        for (Backup.Piece piece = pieces.next(PIECE_BYTES); piece != null; piece = pieces.next(PIECE_BYTES)) {
+            content.writeBytes(piece.bytes());
+        }
+        return new ByteArrayInputStream(content.toByteArray());
+    }
+
+    /** Gives the file its name only when it is complete and durable. */
+    private static void publish(StateSnapshot snapshot, LogPosition position, Path file) throws IOException {
+        Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), file.getFileName() + "-", ".tmp");
+        try {
+            PortableSnapshot.write(snapshot, position, partial);
+            DurableFiles.syncFile(partial);
+            if (!Files.exists(file)) {
+                Files.move(partial, file);
+            } else if (Files.mismatch(partial, file) >= 0) {
+                throw new IOException(file + " exists with other content. Choose another name");
+            }
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.jangada.objects.formatone;
+
+import io.jangada.objects.json.Binding;
+import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.RequestBindings;
+import io.jangada.objects.outcome.TableRows;
+import java.time.Instant;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The classes that receive the old data.
+ *
+ * @param discarded the fields, such as {@code Order.note}, whose values may be dropped
+ * @param rowsOf returns the rows of a table
+ */
+public record NewClasses(
+        Bindings.OfState state,
+        Supplier<?> initial,
+        RequestBindings commands,
+        Binding.OfChoice events,
+        Set<String> discarded,
+        Function<Object, TableRows> rowsOf,
+        Call call) {
+
+    /** Runs a command, and returns its result. */
+    public interface Call {
+        @Nullable
+        Object run(Object command, Object state, Instant now, Random random, Consumer<Object> events) throws Exception;
+    }
+}

@@ -1,0 +1,217 @@
+package io.jangada.objects.formatone;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.jangada.api.StateSnapshot;
+import io.jangada.objects.json.Binding;
+import io.jangada.objects.json.BindingScope;
+import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.ObjectVersion;
+import io.jangada.objects.outcome.TableSet;
+import io.jangada.session.SessionLimits;
+import io.jangada.session.SessionStateMachine;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NoSuchElementException;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Converts a snapshot, and runs its tail on the new classes by the rules of format 1. The numbers are its limits. */
+final class TailReplay {
+    private static final int EVENT_OVERHEAD_BYTES = 100;
+    private static final long MAX_BACKLOG_BYTES = 64 << 20;
+    private static final long MAX_CHECKED_BYTES = 16 << 20;
+    private static final int MIN_CHECK_BYTES = 1 << 10;
+
+    /** The facts that the user must know about the result. */
+    final List<String> notes = new ArrayList<>();
+
+    private final NewClasses classes;
+    private final NavigableMap<Long, byte[]> events;
+    private final Set<String> checkedCommands = new HashSet<>();
+    private final OldLog.Base base;
+    private OldSchema schema;
+    private @Nullable FormatOneState state;
+    private long lastEventId;
+    private long backlogBytes;
+    private long checkedBytes;
+    private long freeResultBytes;
+    private long commands;
+
+    /** Copies the parts of the log that the replay changes. */
+    TailReplay(NewClasses classes, OldLog log) {
+        this.classes = classes;
+        this.base = log.base;
+        this.schema = new OldSchema(base.schema);
+        this.events = new TreeMap<>(base.events);
+        this.lastEventId = base.lastEventId;
+        this.checkedBytes = base.checkedBytes;
+        this.freeResultBytes = log.sessions.limits().maxResultBytes() - log.sessions.resultBytes();
+        base.checkedCommands.lines().forEach(checkedCommands::add);
+        events.values().forEach(event -> backlogBytes += event.length + EVENT_OVERHEAD_BYTES);
+    }
+
+    /**
+     * Returns the snapshot of format 2. It has no sessions, because their results are unknown.
+     *
+     * @throws UnstorableException with the remedy, if data would be lost or could differ
+     */
+    StateSnapshot run(List<OldLog.Request> tail) {
+        for (OldLog.Request request : tail) {
+            apply(request, request.bytes().array());
+        }
+        if (commands > 0) {
+            try {
+                state().checks.endTail();
+            } catch (UnstorableException e) {
+                throw uncertain("the commands after the snapshot", e.getMessage());
+            }
+        }
+        TableSet rows = schema.lines.isEmpty() ? TableSet.EMPTY : state().rows();
+        for (byte[] event : events.values()) {
+            JsonNode json = schema.resolve("event", BindingScope.parse(event, 0));
+            Object value = requireNonNull(FormatOneState.read(classes.events(), json, ""));
+            schema.compare("event", FormatOneState.treeOf(classes.events(), value, ""));
+        }
+        schema.lacking.forEach(this::drop);
+        Set<String> copies = state().copies;
+        if (!copies.isEmpty()) {
+            notes.add("An object that was stored in several places has become a copy in each. The " + copies.size()
+                    + " rows with such a copy start with " + copies.stream().limit(20).toList());
+        }
+        return SessionStateMachine.withoutSessions(
+                ObjectVersion.initial(rows, events, lastEventId + 1), SessionLimits.DEFAULT);
+    }
+
+    private void drop(String field) {
+        if (classes.discarded().stream().noneMatch(name -> schema.isNamed(field, name))) {
+            String remedy = ". After a rename, add @StoredName. To drop it, pass it to discardFields";
+            if (schema.filled.contains(field)) {
+                throw new UnstorableException("the data has a value in " + field + ", which these classes lack" + remedy);
+            } else if (commands > 0) {
+                throw uncertain("the commands after the snapshot", "they could set " + field + ", which these classes lack");
+            }
+        }
+        notes.add("The field " + field + " is dropped");
+    }
+
+    private FormatOneState state() {
+        if (state == null) {
+            state = new FormatOneState(classes, schema, base.state);
+        }
+        return state;
+    }
+
+    private void apply(OldLog.Request request, byte[] bytes) {
+        String text = new String(bytes, 2, bytes.length - 2, UTF_8);
+        if (bytes[1] == 'S') {
+            OldSchema next = new OldSchema(text);
+            if (next.lines.size() > schema.lines.size() && next.lines.containsAll(schema.lines)) {
+                if (commands > 0) {
+                    throw uncertain("entry " + request.index(), "it enables new classes, which resets their fields");
+                }
+                schema = next;
+                checkedBytes = 0;
+            }
+        } else if (bytes[1] == 'D') {
+            // An unknown id can be from before a restore.
+            while (events.containsKey(Long.parseLong(text))) {
+                backlogBytes -= events.pollFirstEntry().getValue().length + EVENT_OVERHEAD_BYTES;
+            }
+        } else if (backlogBytes < (bytes[1] == 'L' ? 2 : 1) * MAX_BACKLOG_BYTES) {
+            String line = "command " + Binding.OfChoice.nameIn(text.getBytes(UTF_8));
+            if (schema.lines.contains(line)) {
+                FormatOneState target = state();
+                try {
+                    execute(request, classes.commands().read(bytes, 2), line, target);
+                } catch (UnstorableException e) {
+                    throw uncertain("the " + line + " in entry " + request.index(), e.getMessage());
+                }
+            }
+        }
+    }
+
+    private void execute(OldLog.Request request, Object command, String line, FormatOneState target) {
+        // The old release has checked the first command of each class, and all until their states had a total size.
+        boolean undoable = checkedCommands.add(line) || checkedBytes < MAX_CHECKED_BYTES;
+        checkedBytes += MIN_CHECK_BYTES;
+        commands++;
+        long backlogBefore = backlogBytes;
+        Object result = null;
+        target.checks.startCommand();
+        try {
+            Random random = new WideRandom(new SplittableRandom(request.timeMillis()).nextLong() + request.index());
+            Instant now = Instant.ofEpochMilli(request.timeMillis());
+            result = classes.call().run(command, target.object, now, random, event -> emit(event, request));
+        } catch (Throwable e) {
+            // A command that throws keeps its changes.
+            if (e instanceof VirtualMachineError || e instanceof LinkageError || isFromLibrary(e)) {
+                target.checks.doubt("it throws " + e);
+            }
+        }
+        if (backlogBytes - backlogBefore > BindingScope.MAX_MESSAGE_BYTES) {
+            target.checks.doubt("its events exceed 16 MiB");
+        }
+        target.checks.endCommand(undoable);
+        try {
+            freeResultBytes -= classes.commands().writeResult(command, result).length;
+        } catch (UnstorableException e) {
+            freeResultBytes -= e.getMessage().length(); // The caller has got this error in place of the result.
+        }
+        if (freeResultBytes <= 0) {
+            throw new UnstorableException("the results so far could have made the sessions reject commands");
+        }
+    }
+
+    /** Returns whether a table or the context has thrown this. An old collection can accept what a table rejects. */
+    private static boolean isFromLibrary(Throwable why) {
+        return !(why instanceof NoSuchElementException)
+                && Stream.of(why.getStackTrace())
+                        .takeWhile(frame -> !frame.getMethodName().equals("applyTo"))
+                        .anyMatch(frame ->
+                                frame.getClassName().matches("io\\.jangada\\.objects\\.(Table|ReplayContext)(\\$.*)?"));
+    }
+
+    private void emit(Object event, OldLog.Request request) {
+        BindingScope scope = new BindingScope(BindingScope.Use.RESULT);
+        byte[] bytes = FormatOneState.write(
+                scope, classes.events(), requireNonNull(event, "event"), "", BindingScope.MAX_MESSAGE_BYTES);
+        if (schema.lines.contains("event " + Binding.OfChoice.nameIn(bytes))) {
+            lastEventId = Math.max(lastEventId + 1, request.timeMillis() * OldLog.IDS_PER_MILLI);
+            events.put(lastEventId, bytes);
+            backlogBytes += bytes.length + EVENT_OVERHEAD_BYTES;
+        }
+    }
+
+    private static UnstorableException uncertain(String what, String why) {
+        return new UnstorableException("the replay of " + what + " could differ from the old release: " + why
+                + ". Stop the callers, start all members with the old classes under release 0.7.0, wait until each"
+                + " answers a read, and close them in an orderly way. Then start this release again");
+    }
+
+    /** The generator of format 1, with a seed of 64 bits. */
+    private static final class WideRandom extends Random {
+        private static final long serialVersionUID = 1L;
+
+        private final transient SplittableRandom source;
+
+        WideRandom(long seed) {
+            super(0);
+            this.source = new SplittableRandom(seed);
+        }
+
+        @Override
+        protected int next(int bits) {
+            return (int) (source.nextLong() >>> (Long.SIZE - bits));
+        }
+    }
+}
