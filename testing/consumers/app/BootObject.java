@@ -6,13 +6,12 @@ import io.jangada.objects.Replicated;
 import io.jangada.objects.Table;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** An application gets a replicated object of each mode from the starter, with the Jackson that its Spring Boot selects. */
+/** An application gets a replicated object from the starter, with the Jackson that its Spring Boot selects. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 public class BootObject {
@@ -30,10 +29,7 @@ public class BootObject {
 
     @Bean
     Replicated.Builder<Notes> notes() {
-        return (Boolean.getBoolean("deprecated")
-                        ? Replicated.builder(() -> new Notes(new TreeMap<>()))
-                        : Replicated.transactional(() -> new Notes(new Table<>())))
-                .commands(Add.class);
+        return Replicated.transactional(() -> new Notes(new Table<>())).commands(Add.class);
     }
 
     @Bean
@@ -43,12 +39,9 @@ public class BootObject {
 
     public static void main(String[] args) throws Exception {
         String members = "--jangada-group.members=" + Checks.freeAddress();
-        for (int start = 0; start < 4; start++) {
-            System.setProperty("deprecated", Boolean.toString(start >= 2));
-            String directory = "--jangada.directory=notes" + start / 2;
-            String expected = start % 2 == 0 ? "[a]" : "[a, a]";
+        for (String expected : List.of("[a]", "[a, a]")) {
             try (var application = SpringApplication.run(
-                    BootObject.class, members, directory, "--spring.main.web-application-type=none")) {
+                    BootObject.class, members, "--jangada.directory=notes", "--spring.main.web-application-type=none")) {
                 Checks.contains(application.getBean(Editor.class).notes.execute(new Add("a")).get(), expected);
                 application.getBean("jangadaHealthIndicator");
             }

@@ -24,17 +24,12 @@ object Verify : Command<Carts, Unit> {
     override fun applyTo(state: Carts, context: CommandContext) = require(state.byUser.size == 2)
 }
 
-/** Replicates the usual classes of Kotlin in each mode, and reads them from a snapshot. */
+/** Replicates the usual classes of Kotlin, and reads them from a snapshot. */
 fun main() {
-    replicate(Replicated.transactional { Carts(Table()) }, "carts")
-    replicate(Replicated.builder { Carts(mutableMapOf()) }, "deprecated")
-}
-
-fun replicate(mode: Replicated.Builder<Carts>, folder: String) {
-    val builder = mode
+    val builder = Replicated.transactional { Carts(Table()) }
         .commands(Fill::class.java, Verify::class.java)
         .members(Checks.freeAddress())
-        .directory(Path.of(folder))
+        .directory(Path.of("carts"))
     val carts = listOf("ana" to Cart(listOf("tea", "milk"), Cash), "bo" to Cart(listOf("tea"), Card("42")))
     builder.start().use { shop -> carts.forEach { check(shop.execute(Fill(it.first, it.second)).get() == null) } }
     builder.start().use { shop ->

@@ -185,7 +185,6 @@ class ListedStarterTest {
         }
 
         @Bean
-        @Deprecated
         Replicated.Builder<Total> total() {
             return Replicated.transactional(Total::new).commands(Increase.class);
         }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Measures a replicated object: both modes, a small and a large table, and a snapshot. An instance runs once. */
+/** Measures a replicated object: no rows, a small and a large table, and a snapshot. An instance runs once. */
 final class ObjectCosts {
     private static final List<Integer> CLIENTS = List.of(1_024, 1);
     private static final List<Figure> FIGURES = List.of(Figure.RATE, Figure.P50, Figure.P99, Figure.MAX, Figure.CPU);
@@ -33,9 +33,9 @@ final class ObjectCosts {
     }
 
     Table run() throws IOException, InterruptedException {
-        measure("no rows", List.of(), 0);
+        measure("no rows", 0);
         for (int size : List.of(FEW_ROWS, Math.min(MANY_ROWS, setup.size()))) {
-            measure(String.format(Locale.ROOT, "%,d rows", size), List.of(), size);
+            measure(String.format(Locale.ROOT, "%,d rows", size), size);
         }
         measureSnapshot(Math.min(SNAPSHOT_ROWS, setup.size()));
         List<String> columns = new ArrayList<>(List.of("object", "in progress"));
@@ -49,8 +49,8 @@ final class ObjectCosts {
                 rows);
     }
 
-    private void measure(String name, List<String> properties, int size) throws IOException, InterruptedException {
-        withObject(properties, size, ROW_CHARACTERS, cluster -> {
+    private void measure(String name, int size) throws IOException, InterruptedException {
+        withObject(List.of(), size, ROW_CHARACTERS, cluster -> {
             for (int clients : CLIENTS) {
                 add(name, clients, cluster.measure(Load.closed(clients, Load.SMALL, setup.seconds())));
             }

@@ -96,9 +96,12 @@ final class OldSchema {
     }
 
     private static boolean isEmpty(JsonNode json, String type) {
-        return json.isArray()
-                ? json.size() == (type.endsWith("[]") ? 0 : 1)
-                : !type.equals("String") && Set.of("0", "false", "0x0.0p0").contains(json.asText()) || json.isNull();
+        if (json.isArray()) {
+            return json.size() == (type.endsWith("[]") ? 0 : 1);
+        } else if (type.equals("byte[]")) {
+            return json.isNull() || json.asText().isEmpty();
+        }
+        return json.isNull() || (!type.equals("String") && Set.of("0", "false", "0x0.0p0").contains(json.asText()));
     }
 
     /** Records the old fields that are absent from the JSON of a new class. */

@@ -82,7 +82,7 @@ final class TailReplay {
             Object value = requireNonNull(FormatOneState.read(classes.events(), json, ""));
             schema.compare("event", FormatOneState.treeOf(classes.events(), value, ""));
         }
-        schema.lacking.forEach(this::drop);
+        dropLackingFields();
         Set<String> copies = state().copies;
         if (!copies.isEmpty()) {
             notes.add("An object that was stored in several places has become a copy in each. The " + copies.size()
@@ -92,16 +92,18 @@ final class TailReplay {
                 ObjectVersion.initial(rows, events, lastEventId + 1), SessionLimits.DEFAULT);
     }
 
-    private void drop(String field) {
-        if (classes.discarded().stream().noneMatch(name -> schema.isNamed(field, name))) {
-            String remedy = ". After a rename, add @StoredName. To drop it, pass it to discardFields";
-            if (schema.filled.contains(field)) {
-                throw new UnstorableException("the data has a value in " + field + ", which these classes lack" + remedy);
-            } else if (commands > 0) {
-                throw uncertain("the commands after the snapshot", "they could set " + field + ", which these classes lack");
-            }
+    private void dropLackingFields() {
+        List<String> unnamed = schema.lacking.stream()
+                .filter(field -> classes.discarded().stream().noneMatch(name -> schema.isNamed(field, name)))
+                .toList();
+        List<String> filled = unnamed.stream().filter(schema.filled::contains).toList();
+        if (!filled.isEmpty()) {
+            throw new UnstorableException("the data has values in " + filled + ", which these classes lack. After a"
+                    + " rename, add @StoredName. To drop a field, pass it to discardFields");
+        } else if (commands > 0 && !unnamed.isEmpty()) {
+            throw uncertain("the commands after the snapshot", "they could set " + unnamed + ", which the classes lack");
         }
-        notes.add("The field " + field + " is dropped");
+        schema.lacking.forEach(field -> notes.add("The field " + field + " is dropped"));
     }
 
     private FormatOneState state() {

@@ -3,7 +3,7 @@ package io.jangada.objects.outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The reply, the changes and the events of one run of a command. Replies are the same in both modes. */
+/** The reply, the changes and the events of one run of a command. */
 public final class CommandEffect {
     /** The reply for a command whose result has been discarded. */
     public static final byte UNKNOWN = 'U';

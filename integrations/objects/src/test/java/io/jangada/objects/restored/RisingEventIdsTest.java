@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A listener that skips each id that is not higher loses no event after a restore. */
 @Timeout(120)
-@Deprecated
 class RisingEventIdsTest {
     private final Map<Integer, CompletableFuture<Long>> delivered = new ConcurrentHashMap<>();
     private final List<Long> ids = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** The seeded simulation of the transactional mode. */
+/** The seeded simulation of replicated objects. */
 @NullMarked
 package io.jangada.objects.simulation;
 

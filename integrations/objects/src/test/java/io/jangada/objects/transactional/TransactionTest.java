@@ -96,7 +96,7 @@ final class TransactionTest {
         }
     }
 
-    /** The other mode refuses its result, whose class is not final. */
+    /** The class of its result is not final. */
     record Open(String name) implements Command<Bank, Account> {
         @Override
         public Account applyTo(Bank bank, CommandContext context) {

@@ -1,4 +1,4 @@
-/** Tests of the transactional mode through its public API. */
+/** Tests of replicated objects through their public API. */
 @NullMarked
 package io.jangada.objects.transactional;
 

@@ -56,6 +56,11 @@ public final class Release {
         return classPath("server/server");
     }
 
+    /** Returns a path in the sources of this release. */
+    public Path source(String path) {
+        return folder.resolve(path);
+    }
+
     private String classPath(String module) {
         Path target = folder.resolve(module).resolve("target");
         return target.resolve("classes") + ":" + target.resolve("lib") + "/*";
@@ -89,7 +94,8 @@ public final class Release {
         return false;
     }
 
-    private static List<String> checksums(List<Path> folders) {
+    /** Returns a line for each file in these folders, with the checksum of its content. */
+    public static List<String> checksums(List<Path> folders) {
         // A node writes its process id to LOCK before it reads anything else. RocksDB rewrites its files at each open,
         // before the server can read the format of the store.
         String script = "find \"$1\" -name kv -prune -o -type f ! -name LOCK -exec sha256sum {} + -o -print";

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A replicated object in either mode. The fixtures contain the names of these classes and of their fields. */
+/**
+ * A replicated object. The fixtures contain the names of these classes and of their fields. Those with the word
+ * {@code deprecated} are from {@code Replicated.builder}, with a {@code TreeMap} and without timers.
+ */
 final class ObjectsProgram implements Program {
     private final Fixture fixture;
     private final Replicated<Shop> shop;
@@ -42,7 +45,7 @@ final class ObjectsProgram implements Program {
             switch (name) {
                 case "delivered", "undelivered" -> context.emit(new Ordered(name));
                 case "schedule" -> schedule(context);
-                case "fail" -> throw new IllegalStateException("The deprecated mode keeps this order");
+                case "fail" -> throw new IllegalStateException("Only format 1 keeps this order");
                 default -> {}
             }
             return true;
@@ -67,19 +70,13 @@ final class ObjectsProgram implements Program {
 
     ObjectsProgram(Fixture fixture) throws IOException {
         this.fixture = fixture;
-        Replicated.Builder<Shop> builder = fixture.has("deprecated")
-                ? deprecatedMode().commands(Add.class)
-                : Replicated.transactional(() -> new Shop(new Table<>())).commands(Add.class, HasTimer.class);
-        shop = builder.onEvent(Ordered.class, this::deliver)
+        shop = Replicated.transactional(() -> new Shop(new Table<>()))
+                .commands(Add.class, HasTimer.class)
+                .onEvent(Ordered.class, this::deliver)
                 .directory(fixture.data())
                 .node(fixture::alone)
                 .start();
         started.complete(shop);
-    }
-
-    @Deprecated
-    private static Replicated.Builder<Shop> deprecatedMode() {
-        return Replicated.transactional(() -> new Shop(new Table<>()));
     }
 
     private void deliver(long id, Ordered event) {
@@ -93,7 +90,7 @@ final class ObjectsProgram implements Program {
     @Override
     public void writeStart() {
         add("first");
-        add(fixture.has("deprecated") ? "second" : "schedule");
+        add("schedule");
         fixture.snapshot(shop.node());
     }
 

@@ -1,0 +1,13 @@
+package io.jangada.objects;
+
+import io.jangada.objects.formatone.NewClasses;
+import java.util.Set;
+
+/** Gives the tests of format 1 the classes of a builder. */
+public final class FormatOneClasses {
+    private FormatOneClasses() {}
+
+    public static NewClasses of(Replicated.Builder<?> builder, String... discarded) {
+        return builder.setup().model().forFormatOne(Set.of(discarded));
+    }
+}
