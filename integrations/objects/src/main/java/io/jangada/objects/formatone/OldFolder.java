@@ -73,7 +73,7 @@ final class OldFolder {
         FolderTree.delete(partial);
         PrivateFiles.createFolder(partial);
         for (Path file : FolderTree.list(folder)) {
-            if (Files.isRegularFile(file) && !file.toString().endsWith(".spare")) {
+            if (Files.isRegularFile(file) && !file.toString().matches(".*[.](spare|tmp)")) {
                 DurableFiles.syncFile(
                         Files.copy(file, partial.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES));
             }
