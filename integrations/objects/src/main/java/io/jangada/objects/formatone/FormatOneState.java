@@ -49,6 +49,7 @@ final class FormatOneState {
         this.checks = new ReplayChecks(classes, object);
         noteShared(classes.state().root(), object, schema.sharedIn(fields, ""), name);
         classes.state().tables().forEach(table -> fill(table, all.path(table.name)));
+        schema.releaseValues();
     }
 
     static @Nullable Object read(Binding binding, JsonNode json, String path) {

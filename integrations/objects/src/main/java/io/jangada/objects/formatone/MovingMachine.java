@@ -31,10 +31,10 @@ final class MovingMachine extends ForwardingStateMachine<SessionReply<byte[]>> {
     /** Runs when the pieces have replaced the old data. */
     volatile Runnable afterMove = () -> {};
 
-    /** Whether the data is known to have format 2, which it then keeps. */
+    /** True if the data is known to have format 2, which it then keeps. */
     volatile boolean isSettled;
 
-    /** Whether the new classes are known to fit the old data. */
+    /** True if the new classes are known to fit the old data. */
     boolean fits;
 
     @Nullable

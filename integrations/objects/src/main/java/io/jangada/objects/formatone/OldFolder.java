@@ -21,7 +21,7 @@ final class OldFolder {
     private final OldLog log = new OldLog();
     private boolean hasOldSnapshot;
 
-    /** Whether all members have run this release. Each has then passed the test, and 0.7.0 rejects the folder. */
+    /** True if all members have run this release. Each has then passed the test, and 0.7.0 rejects the folder. */
     private boolean upgraded;
 
     private OldFolder() {}

@@ -13,7 +13,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,20 +42,21 @@ final class OldLog implements StateMachine<byte[]> {
         byte[] state = {};
     }
 
-    record Request(long index, long timeMillis, ByteBuffer bytes) {}
+    record Request(long index, long timeMillis, char kind, String text) {}
 
     final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(this, ResultCodec.BYTES);
     final Base base = new Base();
     final List<Request> tail = new ArrayList<>();
 
-    /** Whether the snapshot or a request has format 1. */
+    /** True if the snapshot or a request has format 1. */
     boolean exists;
 
     @Override
     public byte[] apply(long index, long term, byte[] request) {
         if (request.length >= 2 && request[0] == FORMAT) {
             exists = true;
-            tail.add(new Request(index, sessions.logTimeMillis(), ByteBuffer.wrap(request)));
+            String text = new String(request, 2, request.length - 2, UTF_8);
+            tail.add(new Request(index, sessions.logTimeMillis(), (char) request[1], text));
         }
         return UNKNOWN;
     }

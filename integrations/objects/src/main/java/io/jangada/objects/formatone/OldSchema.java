@@ -95,6 +95,12 @@ final class OldSchema {
         return json;
     }
 
+    /** Frees the JSON of the state, which is several times as large as its objects. */
+    void releaseValues() {
+        numbered.clear();
+        shared.clear();
+    }
+
     private static boolean isEmpty(JsonNode json, String type) {
         if (json.isArray()) {
             return json.size() == (type.endsWith("[]") ? 0 : 1);

@@ -23,11 +23,11 @@ final class ReplayChecks {
 
     private final NewClasses classes;
     private final Object state;
-    private final Map<Object, Binding.OfTable> tables = new IdentityHashMap<>();
-    private final Map<Object, Shared> shared = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Binding.OfTable> tables = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Shared> shared = new IdentityHashMap<>();
 
     /** The rows that the current command has used. */
-    private Map<Object, Binding> used = new IdentityHashMap<>();
+    private IdentityHashMap<Object, Binding> used = new IdentityHashMap<>();
 
     private boolean inCommand;
     private @Nullable String doubt;
@@ -99,7 +99,8 @@ final class ReplayChecks {
 
     void startCommand() {
         inCommand = true;
-        used = new IdentityHashMap<>(Map.of(state, classes.state().root()));
+        used = new IdentityHashMap<>();
+        used.put(state, classes.state().root());
     }
 
     /**
@@ -154,7 +155,9 @@ final class ReplayChecks {
             ContainerKind.itemsOf(value).forEach(this::requireStorable);
             return;
         }
-        for (Class<?> type = value.getClass(); !type.getName().startsWith("java."); type = type.getSuperclass()) {
+        for (Class<?> type = value.getClass();
+                type != null && !type.getName().startsWith("java.");
+                type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
                     try {

@@ -66,9 +66,7 @@ final class TailReplay {
      * @throws UnstorableException with the remedy, if data would be lost or could differ
      */
     StateSnapshot run(List<OldLog.Request> tail) {
-        for (OldLog.Request request : tail) {
-            apply(request, request.bytes().array());
-        }
+        tail.forEach(this::apply);
         if (commands > 0) {
             try {
                 state().checks.endTail();
@@ -113,9 +111,9 @@ final class TailReplay {
         return state;
     }
 
-    private void apply(OldLog.Request request, byte[] bytes) {
-        String text = new String(bytes, 2, bytes.length - 2, UTF_8);
-        if (bytes[1] == 'S') {
+    private void apply(OldLog.Request request) {
+        String text = request.text();
+        if (request.kind() == 'S') {
             OldSchema next = new OldSchema(text);
             if (next.lines.size() > schema.lines.size() && next.lines.containsAll(schema.lines)) {
                 if (commands > 0) {
@@ -124,17 +122,18 @@ final class TailReplay {
                 schema = next;
                 checkedBytes = 0;
             }
-        } else if (bytes[1] == 'D') {
+        } else if (request.kind() == 'D') {
             // An unknown id can be from before a restore.
             while (events.containsKey(Long.parseLong(text))) {
                 backlogBytes -= events.pollFirstEntry().getValue().length + EVENT_OVERHEAD_BYTES;
             }
-        } else if (backlogBytes < (bytes[1] == 'L' ? 2 : 1) * MAX_BACKLOG_BYTES) {
-            String line = "command " + Binding.OfChoice.nameIn(text.getBytes(UTF_8));
+        } else if (backlogBytes < (request.kind() == 'L' ? 2 : 1) * MAX_BACKLOG_BYTES) {
+            byte[] json = text.getBytes(UTF_8);
+            String line = "command " + Binding.OfChoice.nameIn(json);
             if (schema.lines.contains(line)) {
                 FormatOneState target = state();
                 try {
-                    execute(request, classes.commands().read(bytes, 2), line, target);
+                    execute(request, classes.commands().read(json, 0), line, target);
                 } catch (UnstorableException e) {
                     throw uncertain("the " + line + " in entry " + request.index(), e.getMessage());
                 }

@@ -22,8 +22,6 @@ final class ObjectFactory {
     /** True if a new instance has the values of its field initializers. */
     final boolean initializes;
 
-    final boolean isSingleton;
-
     /** @param initial creates the state; null for other classes */
     ObjectFactory(Class<?> type, @Nullable Supplier<?> initial) throws ReflectiveOperationException {
         this.type = type;
@@ -38,7 +36,6 @@ final class ObjectFactory {
                 .orElse(null);
         this.initializes = initial != null || (!type.isRecord() && constructor != null);
         Object singleton = initial == null ? singletonOf(type) : null;
-        this.isSingleton = singleton != null;
         if (singleton != null) {
             this.blank = () -> singleton;
         } else if (type.isRecord()) {

@@ -89,12 +89,14 @@ final class OldEntries {
         return this;
     }
 
-    /** Adds commands such as {@code "count a"}. */
+    /** Returns the request for a step such as {@code "count a"}. */
+    static String command(String step) {
+        String[] words = (step + " x").split(" ", -1);
+        return "1C[\"Step\",{\"key\":\"" + words[1] + "\",\"verb\":\"" + words[0] + "\"}]";
+    }
+
     OldEntries steps(String... steps) {
-        for (String step : steps) {
-            String[] words = (step + " x").split(" ", -1);
-            request("1C[\"Step\",{\"key\":\"" + words[1] + "\",\"verb\":\"" + words[0] + "\"}]");
-        }
+        List.of(steps).forEach(step -> request(command(step)));
         return this;
     }
 
