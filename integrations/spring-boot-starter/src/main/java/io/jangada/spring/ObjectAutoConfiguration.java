@@ -64,7 +64,7 @@ final class ObjectAutoConfiguration {
                 .start();
     }
 
-    /** The object closes its node, after a snapshot. */
+    /** The object closes its node. */
     @Bean(destroyMethod = "")
     @ConditionalOnSingleCandidate(Replicated.class)
     @ConditionalOnMissingBean({RaftNode.class, StateMachine.class})

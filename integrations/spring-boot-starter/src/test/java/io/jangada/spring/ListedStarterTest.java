@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.coordination.Coordination;
-import io.jangada.core.model.SnapshotMeta;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.CommandFailedException;
@@ -196,17 +195,13 @@ class ListedStarterTest {
     }
 
     @Test
-    void aBuilderBecomesAnObjectThatClosesWithASnapshot() {
-        long applied = 0;
+    void aBuilderBecomesAnObjectThatKeepsItsData() {
         for (long run = 1; run <= 2; run++) {
             try (var running = application(Tally.class, first, first).run("--jangada-coordination.enabled=false")) {
                 RaftNode<?> node = running.getBean(RaftNode.class);
-                assertThat(node.newestSnapshot().map(SnapshotMeta::index).orElse(0L))
-                        .isGreaterThanOrEqualTo(applied);
-                // The first command of an object causes a snapshot too.
+                assertThat(node.newestSnapshot().isPresent()).isEqualTo(run == 2);
                 LongSupplier next = running.getBean(LongSupplier.class);
                 assertThat(List.of(next.getAsLong(), next.getAsLong())).containsExactly(2 * run - 1, 2 * run);
-                applied = node.status().appliedIndex();
                 assertThat(running.containsBean("jangadaHealthIndicator")).isTrue();
             }
         }
