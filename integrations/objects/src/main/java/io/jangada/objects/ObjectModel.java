@@ -10,10 +10,10 @@ import java.util.LinkedHashMap;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.error.CommandRejectedException;
+import io.jangada.objects.formatone.NewClasses;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Bindings;
-import io.jangada.objects.json.FormatOneState;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ChangeFeed;
@@ -131,9 +131,10 @@ final class ObjectModel<S> {
                 new WorkingCopy<>(state, () -> filled, new UserCall(TableSet.EMPTY, 0), null, true).changes(false));
     }
 
-    /** Returns the stored form of a state that the deprecated mode has written. */
-    TableSet dataOfFormatOne(byte[] json) {
-        return dataOf((S) FormatOneState.read(state, json));
+    /** Returns these classes for the data of format 1. */
+    NewClasses forFormatOne() {
+        return new NewClasses(
+                state, initial, commands, events, release.dropped(), table -> ((Table<?, ?>) table).rows, ReplayContext::run);
     }
 
     /** Returns the changes of a command that does nothing: the initial state, and the rows of added tables. */

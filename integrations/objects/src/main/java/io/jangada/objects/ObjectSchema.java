@@ -1,7 +1,7 @@
 package io.jangada.objects;
 
 import io.jangada.objects.json.UnstorableException;
-import io.jangada.objects.outcome.BackupConversion;
+import io.jangada.objects.formatone.BackupConversion;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.UserCall;
 import java.io.IOException;

@@ -243,10 +243,6 @@ final class ContainerBinding extends Binding {
         return initial.equals(stored) || items.equals(new ArrayList<>(ContainerKind.itemsOf(stored)));
     }
 
-    static @Nullable ContainerKind kindNamed(@Nullable String name) {
-        return name != null && KINDS.contains(name) ? ContainerKind.valueOf(name) : null;
-    }
-
     private static ContainerKind kindOf(JsonNode json) {
         return ContainerKind.valueOf(json.get(0).asText().replace(FROZEN, ""));
     }

@@ -1,5 +1,6 @@
 package io.jangada.objects.schema;
 
+import java.util.stream.Collectors;
 import java.util.LinkedHashMap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Binding;
@@ -79,6 +80,14 @@ public final class Release {
 
     Defaults defaultsIn(Layout layout) {
         return requireNonNull(descriptions.get(layout.key())).defaultsIn(layout.json());
+    }
+
+    /** Returns the subjects of all steps that drop. */
+    public Set<String> dropped() {
+        return stepsOf(List.copyOf(migrations.keySet())).stream()
+                .filter(step -> step.kind() == Step.Kind.DROP)
+                .map(Step::subject)
+                .collect(Collectors.toSet());
     }
 
     List<Step> stepsOf(List<String> names) {
