@@ -1,5 +1,6 @@
 package io.jangada.objects;
 
+import io.jangada.api.spi.CommandIntake;
 import io.jangada.objects.outcome.CommandEffect;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.UserCall;
@@ -7,7 +8,6 @@ import io.jangada.objects.schema.SchemaKeeper;
 import java.util.Optional;
 import io.jangada.api.internal.FolderBackups;
 import io.jangada.api.Observation;
-import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.outcome.ChangeFeed;
@@ -45,7 +45,7 @@ final class ObjectMember<S> {
             SessionOptions options,
             TransactionRunner.Bounds bounds) {}
 
-    private final RaftNode<SessionReply<byte[]>> node;
+    private final CommandIntake<SessionReply<byte[]>> node;
     private final OutcomeMachine machine;
     private final Setup<S> setup;
     private final Surroundings surroundings;
@@ -67,7 +67,7 @@ final class ObjectMember<S> {
     private volatile @Nullable TransactionRunner runner;
 
     ObjectMember(
-            RaftNode<SessionReply<byte[]>> node,
+            CommandIntake<SessionReply<byte[]>> node,
             OutcomeMachine machine,
             Setup<S> setup,
             Surroundings surroundings,
@@ -197,7 +197,7 @@ final class ObjectMember<S> {
                 callbacks);
     }
 
-    RaftNode<SessionReply<byte[]>> node() {
+    CommandIntake<SessionReply<byte[]>> node() {
         return node;
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.objects;
 
+import io.jangada.api.spi.CommandIntake;
 import java.nio.file.Path;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
@@ -19,7 +20,7 @@ public final class SimulatedReplica<S> {
 
     public SimulatedReplica(
             Replicated.Builder<S> builder,
-            Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
+            Function<StateMachine<SessionReply<byte[]>>, CommandIntake<SessionReply<byte[]>>> startNode,
             Surroundings surroundings) {
         OutcomeMachine machine = new OutcomeMachine();
         member = new ObjectMember<>(startNode.apply(machine), machine, builder.setup(), surroundings, () -> Path.of("simulated"));

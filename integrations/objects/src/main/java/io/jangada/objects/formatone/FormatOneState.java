@@ -85,7 +85,8 @@ final class FormatOneState {
         boolean isMap = kind != null && Map.class.isAssignableFrom(kind.type);
         boolean isSet = kind != null && (Set.class.isAssignableFrom(kind.type) || kind == ContainerKind.HEAP);
         boolean isShared = schema.shared.contains(items);
-        if (kind == null && !items.isNull() && !items.isMissingNode()) {
+        boolean hasPositions = table.keys.signature().endsWith(" integer");
+        if (kind == null ? !items.isNull() && !items.isMissingNode() : !isMap && !isSet && !hasPositions) {
             throw misfit(path);
         }
         checks.watch(table, kind, isShared);
@@ -97,7 +98,7 @@ final class FormatOneState {
             if (key == null || row == null || rows.containsKey(key)) {
                 throw new UnstorableException(rowPath + ": a table cannot hold null or a repeated key. Remove it with"
                         + " a command under release 0.7.0");
-            } else if (!isMap && !(isSet ? row instanceof Boolean : key instanceof Long || key instanceof Integer)) {
+            } else if (isSet && !(row instanceof Boolean)) {
                 throw misfit(path);
             }
             try {

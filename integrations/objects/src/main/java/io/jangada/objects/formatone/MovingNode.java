@@ -1,5 +1,6 @@
 package io.jangada.objects.formatone;
 
+import io.jangada.api.spi.CommandIntake;
 import io.jangada.core.model.NodeId;
 import java.util.Map;
 import io.jangada.api.internal.MemberReports;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * A node whose commands, reads and jobs wait while its data has format 1. When all members run this release, the leader
  * converts its committed state, and sends the result through the log.
  */
-public final class MovingNode extends ForwardingNode<SessionReply<byte[]>> implements FolderBackups, MemberReports, ReleaseGate {
+public final class MovingNode extends ForwardingNode<SessionReply<byte[]>> implements CommandIntake<SessionReply<byte[]>>, FolderBackups, MemberReports {
     static final String CANNOT_MOVE = "Cannot move the data of Replicated.builder: ";
     static final String WAITS = "The data of Replicated.builder is not moved yet. Start all members with this release,"
             + " remove those that are lost, and check the log of the leader";
@@ -89,7 +90,7 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>> imple
     private void lead(Leadership<SessionReply<byte[]>> term) {
         while (term.isActive() && !machine.moved.isDone()) {
             try {
-                if (allMembersUpgraded().join()) {
+                if (((ReleaseGate) node()).allMembersUpgraded().join()) {
                     node().read(this::conversion).join().accept(term);
                 } else {
                     LOG.warn(WAITS);
@@ -154,10 +155,11 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>> imple
 
     /** Holds a request, because release 0.7.0 could not apply it. */
     @Override
-    public CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
+    public CompletableFuture<SessionReply<byte[]>> proposeOwned(byte[] command, Duration timeout) {
+        CommandIntake<SessionReply<byte[]>> intake = (CommandIntake<SessionReply<byte[]>>) node();
         return machine.moved.isDone()
-                ? node().propose(command, timeout)
-                : afterMove(timeout, () -> node().propose(command, timeout));
+                ? intake.proposeOwned(command, timeout)
+                : afterMove(timeout, () -> intake.proposeOwned(command, timeout));
     }
 
     @Override
@@ -193,11 +195,6 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>> imple
                 });
             });
         });
-    }
-
-    @Override
-    public CompletableFuture<Boolean> allMembersUpgraded() {
-        return ((ReleaseGate) node()).allMembersUpgraded();
     }
 
     @Override
