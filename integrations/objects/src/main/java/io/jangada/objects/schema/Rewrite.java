@@ -95,10 +95,15 @@ final class Rewrite {
         }
         layouts = new ArrayList<>(release.schema.layouts().values());
         layouts.replaceAll(Layout::withoutDefaults);
+        // The release has no layout of a class that a later step drops.
+        Set<String> dropped = new HashSet<>();
         for (int i = steps.size() - 1; i >= 0; i--) {
-            Step inverse = steps.get(i).inverse();
-            if (!found.contains(steps.get(i)) && layouts.stream().noneMatch(inverse::concerns)) {
-                Release.requireNone(List.of("a step names " + steps.get(i).subject() + ", which does not exist. Correct it"));
+            Step step = steps.get(i);
+            Step inverse = step.inverse();
+            if (step.kind() == Step.Kind.DROP || (step.kind() == Step.Kind.RENAME && dropped.remove(inverse.subject()))) {
+                dropped.add(step.subject());
+            } else if (!found.contains(step) && !dropped.contains(step.owner()) && layouts.stream().noneMatch(inverse::concerns)) {
+                throw new UnstorableException("a step names " + step.subject() + ", which does not exist. Correct it");
             }
             layouts.replaceAll(inverse::after);
         }

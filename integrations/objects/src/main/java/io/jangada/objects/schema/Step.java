@@ -46,7 +46,7 @@ public record Step(
         return kind.name().toLowerCase(Locale.ROOT) + " " + subject;
     }
 
-    private String owner() {
+    String owner() {
         return subject.substring(0, Math.max(0, subject.lastIndexOf('.')));
     }
 
