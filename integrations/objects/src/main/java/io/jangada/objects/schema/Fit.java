@@ -33,6 +33,10 @@ public final class Fit {
 
     final Set<String> problems = new LinkedHashSet<>();
     final Map<String, Defaults> defaults = new HashMap<>();
+
+    /** Whether a later release has added to the classes of the state. */
+    boolean isRollback;
+
     private final boolean isStored;
     private final Map<String, Schema.Run> declared;
 
@@ -87,6 +91,7 @@ public final class Fit {
             Comparison comparison = new Comparison(before, own, !pending.isEmpty());
             boolean hasRun = pending.isEmpty() && stored.known().contains(Schema.checksumOf(own));
             problems.addAll(comparison.conflicts);
+            isRollback |= hasRun && own.key().equals(Layout.STATE) && !comparison.lacking.isEmpty();
             if (!hasRun || comparison.adds) {
                 problems.addAll(comparison.lacking);
                 next.layouts().put(own.key(), pending.isEmpty() ? comparison.toStore : own.withoutDefaults());

@@ -122,7 +122,8 @@ final class Rewrite {
         for (Binding.OfTable table : release.classes.state().tables()) {
             Map<String, byte[]> rows = data.table("." + table.name).rows();
             try {
-                if (readsAll || table.keys.signature().contains("(")) {
+                // After a rollback, a key can have an unknown enum value. Only the calls that read it are rejected.
+                if (readsAll || (table.keys.signature().contains("(") && !fit.isRollback)) {
                     rows.keySet().forEach(table.keys::decode);
                 }
             } catch (UnstorableException e) {
