@@ -347,8 +347,9 @@ public final class SchemaKeeper {
 
     /** Asks the leader to replace the schema. The keeper does not wait, because this member can become the leader. */
     private void offer(TableSet data, Fit fit) {
-        if (!node.status().raft().leads() && offering.compareAndSet(false, true)) {
-            byte[] request = (OFFER + Schema.checksumOf(Schema.rowIn(data)) + fit.next.json()).getBytes(UTF_8);
+        if (!node.status().raft().leads() && !offering.get()) {
+            byte[] request = SchemaOffer.request(OFFER, fit.next, data, member.initialChanges(data));
+            offering.set(true);
             member.submit(request).whenComplete((accepted, why) -> {
                 declined = Boolean.FALSE.equals(accepted) ? fit : null;
                 offering.set(false);
@@ -364,7 +365,7 @@ public final class SchemaKeeper {
         }
         byte[] start = (OFFER + Schema.checksumOf(Schema.rowIn(data))).getBytes(UTF_8);
         return Arrays.mismatch(request, start) == start.length
-                ? List.of(Schema.read(Arrays.copyOfRange(request, start.length, request.length)).asChange())
+                ? SchemaOffer.changes(Arrays.copyOfRange(request, start.length, request.length), data)
                 : List.of();
     }
 

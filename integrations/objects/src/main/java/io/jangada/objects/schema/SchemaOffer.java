@@ -1,0 +1,55 @@
+package io.jangada.objects.schema;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.jangada.objects.json.BindingScope;
+import io.jangada.objects.outcome.TableSet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The additions of a follower, which a leader without its classes stores: the schema, and the rows of new tables. */
+final class SchemaOffer {
+    private SchemaOffer() {}
+
+    /** Returns the request. The initial changes are those of a command that does nothing. */
+    static byte[] request(String start, Schema schema, TableSet data, List<TableSet.Change> initial) {
+        ObjectNode offer = schema.json();
+        ArrayNode rows = offer.putArray("rows");
+        initial.forEach(row ->
+                rows.addArray().add(row.table()).add(row.key()).add(new String(requireNonNull(row.value()), UTF_8)));
+        return (start + Schema.checksumOf(Schema.rowIn(data)) + new String(bytesOf(offer), UTF_8)).getBytes(UTF_8);
+    }
+
+    /** Unlike {@code toString}, this keeps a lone surrogate. */
+    static byte[] bytesOf(JsonNode json) {
+        try {
+            return BindingScope.TREES.writeValueAsBytes(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Commands may have run since the offer, so it only adds the fields and tables that the state lacks. */
+    static List<TableSet.Change> changes(byte[] offer, TableSet data) {
+        List<TableSet.Change> changes = new ArrayList<>(List.of(Schema.read(offer).asChange()));
+        byte[] root = requireNonNull(data.table(TableSet.ROOT).rows().get(""));
+        ObjectNode state = (ObjectNode) BindingScope.parse(root, 0);
+        for (JsonNode row : BindingScope.parse(offer, 0).path("rows")) {
+            String table = row.get(0).asText();
+            byte[] value = row.get(2).asText().getBytes(UTF_8);
+            if (table.equals(TableSet.ROOT)) {
+                JsonNode merged = ((ObjectNode) BindingScope.parse(value, 0)).setAll(state);
+                changes.add(new TableSet.Change(table, "", bytesOf(merged)));
+            } else if (!state.has(table.substring(1))) {
+                changes.add(new TableSet.Change(table, row.get(1).asText(), value));
+            }
+        }
+        return changes;
+    }
+}
