@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.FolderBackups;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.session.SessionReply;
@@ -21,9 +22,23 @@ public final class SimulatedReplica<S> {
             Replicated.Builder<S> builder,
             Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
             Surroundings surroundings) {
+        this(builder, startNode, surroundings, () -> Path.of("simulated"));
+        start();
+    }
+
+    /** Starts only the node, so that the caller can wait for its snapshot before it calls {@link #start}. */
+    public SimulatedReplica(
+            Replicated.Builder<S> builder,
+            Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
+            Surroundings surroundings,
+            FolderBackups backups) {
         OutcomeMachine machine = new OutcomeMachine();
-        member = new ObjectMember<>(startNode.apply(machine), machine, builder.setup(), surroundings, () -> Path.of("simulated"));
+        member = new ObjectMember<>(startNode.apply(machine), machine, builder.setup(), surroundings, backups);
         callbacks = surroundings.threads();
+    }
+
+    /** Compares the classes with the data, as {@link Replicated.Builder#start} does. */
+    public void start() {
         member.start(false);
     }
 
