@@ -34,7 +34,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 /**
  * Passes one version of the data through the pending migrations, and then through the classes of the release. So each
@@ -65,6 +64,7 @@ final class Rewrite {
     private final Map<String, Plan> messages = new HashMap<>();
     private long growth;
     private boolean drops;
+    private boolean addsTable;
 
     Rewrite(Release release, Fit fit, ObjectVersion version, long maxStateBytes) {
         this.release = release;
@@ -151,6 +151,15 @@ final class Rewrite {
     /** Returns whether all steps only drop, and the finished iteration has met none of their subjects. */
     boolean dropsNothing() {
         return !drops && steps.stream().allMatch(step -> step.kind() == Step.Kind.DROP);
+    }
+
+    /**
+     * Returns the schema after the {@link #changes}. If they leave out a new table, the schema omits this release, so
+     * that the leader stores the initial rows before any query sees them.
+     */
+    Schema schemaAfter(String backup) {
+        Schema after = fit.after(backup);
+        return addsTable ? new Schema(after.layouts(), after.migrations(), Set.of()) : after;
     }
 
     /** Returns the changes, and computes each when it is needed. A later one replaces an earlier one for its key. */
@@ -260,9 +269,9 @@ final class Rewrite {
         JsonNode json = plan(requireNonNull(layouts.get(Layout.STATE)), "").apply(BindingScope.parse(stored, 0));
         Object value = read(state.root(), json, fit.ofState(), "the state");
         ObjectNode root = (ObjectNode) BindingScope.parse(written(state.root(), value, BindingScope.Use.ROW, "the state"), 0);
-        // The next command stores the initial rows of a table that the data lacks.
-        state.tables().stream().filter(table -> !json.has(table.name)).forEach(table -> root.remove(table.name));
-        return new TableSet.Change(TableSet.ROOT, "", root.toString().getBytes(UTF_8));
+        List<String> added = state.tables().stream().map(table -> table.name).filter(name -> !json.has(name)).toList();
+        addsTable = !added.isEmpty();
+        return new TableSet.Change(TableSet.ROOT, "", SchemaOffer.bytesOf(root.remove(added)));
     }
 
     /** Adds the removals before all other changes, because another row can get the key or the table of this one. */

@@ -85,7 +85,7 @@ record Schema(Map<String, Layout> layouts, Map<String, Run> migrations, Set<Stri
     }
 
     TableSet.Change asChange() {
-        return new TableSet.Change(TableSet.SCHEMA, "", json().toString().getBytes(UTF_8));
+        return new TableSet.Change(TableSet.SCHEMA, "", SchemaOffer.bytesOf(json()));
     }
 
     /** Returns the schema for data that this release has written, or has read completely. */

@@ -413,7 +413,8 @@ public final class SchemaKeeper {
         if (fit == null || fit.pending.isEmpty() || !fit.problems.isEmpty() || StagedChanges.existIn(version.data())) {
             return CompletableFuture.completedFuture(null);
         }
-        Iterator<TableSet.Change> changes = new Rewrite(release, fit, version, maxStateBytes).changes();
+        Rewrite rewrite = new Rewrite(release, fit, version, maxStateBytes);
+        Iterator<TableSet.Change> changes = rewrite.changes();
         String backup;
         try {
             backup = backups.backUpBeforeReplacing() + " on member " + node.status().raft().self();
@@ -422,7 +423,7 @@ public final class SchemaKeeper {
         }
         LOG.info("Starting the migrations {}. The backup from before them is {}", fit.pending, backup);
         return current.writer
-                .apply(version, changes, fit.after(backup).asChange())
+                .apply(version, changes, rewrite.schemaAfter(backup).asChange())
                 .thenRun(() -> LOG.info("The migrations {} are complete", fit.pending));
     }
 }
