@@ -199,7 +199,7 @@ final class RolloutRun {
         DrawnRelease next = build.release;
         boolean migrates = next.migrations > latest.migrations;
         boolean isBarred = build.flaw.compareTo(Flaw.FUNCTION_THROWS) > 0 || next.migrations < latest.migrations;
-        // A skipped release can be the one that adds the input of a fill. And it cannot be told from a removal.
+        // A return to a skipped release looks like a removal, and a fill may need a field from such a release.
         boolean mayRefuse = build.flaw == Flaw.FUNCTION_THROWS
                 || (next.number < latest.number && !haveRun.contains(next))
                 || model.stepsBetween(latest, next).stream()
@@ -207,8 +207,12 @@ final class RolloutRun {
         note("rollout", next.number + " " + build.flaw + " " + next.changes);
         fitting.clear();
         barred.clear();
-        fitting.addAll(migrates && !isBarred ? Set.of() : Set.of(base));
-        (isBarred ? barred : mayRefuse ? new HashSet<Build>() : fitting).add(build);
+        if (isBarred || !migrates) {
+            fitting.add(base);
+        }
+        if (isBarred || !mayRefuse) {
+            (isBarred ? barred : fitting).add(build);
+        }
         if (!isBarred && next.number > latest.number) {
             model.path.add(next);
         }
