@@ -34,7 +34,7 @@ public final class Fit {
     final Set<String> problems = new LinkedHashSet<>();
     final Map<String, Defaults> defaults = new HashMap<>();
 
-    /** Whether a later release has added to the classes of the state. */
+    /** True if a later release has added to the classes of the state. */
     boolean isRollback;
 
     private final boolean isStored;

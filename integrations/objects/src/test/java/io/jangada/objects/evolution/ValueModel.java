@@ -40,7 +40,7 @@ final class ValueModel {
     /** The releases that have added to the data or migrated it, in their order. The last one may still be doing so. */
     final List<DrawnRelease> path = new ArrayList<>();
 
-    /** Whether commands write enum values, subtypes and numbers that an earlier release cannot read. */
+    /** True if commands write enum values, subtypes and numbers that an earlier release cannot read. */
     final boolean usesNewValues;
 
     private final List<DrawnRelease> releases;
