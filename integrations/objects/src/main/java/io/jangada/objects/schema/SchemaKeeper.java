@@ -357,8 +357,9 @@ public final class SchemaKeeper {
 
     /** Asks the leader to replace the schema. The keeper does not wait, because this member can become the leader. */
     private void offer(TableSet data, Fit fit) {
-        if (!node.status().raft().leads() && offering.compareAndSet(false, true)) {
-            byte[] request = (OFFER + Schema.checksumOf(Schema.rowIn(data)) + fit.next.json()).getBytes(UTF_8);
+        if (!node.status().raft().leads() && !offering.get()) {
+            byte[] request = SchemaOffer.request(OFFER, fit.next, data, member.initialChanges(data));
+            offering.set(true);
             member.submit(request).whenComplete((accepted, why) -> {
                 declined = Boolean.FALSE.equals(accepted) ? fit : null;
                 offering.set(false);
@@ -374,7 +375,7 @@ public final class SchemaKeeper {
         }
         byte[] start = (OFFER + Schema.checksumOf(Schema.rowIn(data))).getBytes(UTF_8);
         return Arrays.mismatch(request, start) == start.length
-                ? List.of(Schema.read(Arrays.copyOfRange(request, start.length, request.length)).asChange())
+                ? SchemaOffer.changes(Arrays.copyOfRange(request, start.length, request.length), data)
                 : List.of();
     }
 
@@ -422,7 +423,8 @@ public final class SchemaKeeper {
         if (fit == null || fit.pending.isEmpty() || !fit.problems.isEmpty() || StagedChanges.existIn(version.data())) {
             return CompletableFuture.completedFuture(null);
         }
-        Iterator<TableSet.Change> changes = new Rewrite(release, fit, version, maxStateBytes).changes();
+        Rewrite rewrite = new Rewrite(release, fit, version, maxStateBytes);
+        Iterator<TableSet.Change> changes = rewrite.changes();
         String backup;
         try {
             backup = backups.backUpBeforeReplacing() + " on member " + node.status().raft().self();
@@ -431,7 +433,7 @@ public final class SchemaKeeper {
         }
         LOG.info("Starting the migrations {}. The backup from before them is {}", fit.pending, backup);
         return current.writer
-                .apply(version, changes, fit.after(backup).asChange())
+                .apply(version, changes, rewrite.schemaAfter(backup).asChange())
                 .thenRun(() -> LOG.info("The migrations {} are complete", fit.pending));
     }
 }
