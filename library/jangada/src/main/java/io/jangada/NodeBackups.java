@@ -2,7 +2,6 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.UUID;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.error.SnapshotFailedException;
@@ -18,6 +17,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -49,7 +49,8 @@ record NodeBackups(LocalNode<?> node, SnapshotStore snapshots, BlockingCalls cal
 
     Path fileForReplaced(long index) {
         Path folder = snapshots.workFolder().orElseGet(calls::temporaryFolder);
-        return folder.resolve("replaced-" + index + "-" + UUID.randomUUID() + ".backup").toAbsolutePath();
+        return folder.resolve("replaced-" + index + "-" + UUID.randomUUID() + ".backup")
+                .toAbsolutePath();
     }
 
     SnapshotMeta rescue(Path file) throws IOException {

@@ -2,12 +2,12 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.internal.FolderBackups;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.Observation;
 import io.jangada.api.Protection;
+import io.jangada.api.internal.FolderBackups;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.internal.MemberReports;
 import io.jangada.api.internal.ReleaseGate;
@@ -31,7 +31,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** A node that owns its storage and transport, and closes them. */
-final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>, FolderBackups, MemberReports, ReleaseGate {
+final class RunningNode<R> extends ForwardingNode<R>
+        implements CommandIntake<R>, FolderBackups, MemberReports, ReleaseGate {
     private final LocalNode<R> node;
     private final MemberAddresses addresses;
     private final Protection protection;

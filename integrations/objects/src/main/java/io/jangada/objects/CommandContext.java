@@ -7,8 +7,7 @@ import java.util.Random;
 public interface CommandContext {
     /**
      * Returns the time of this command, in whole milliseconds. It is the {@linkplain io.jangada.api.RaftNode#groupTime
-     * time of the majority}. It decreases only after a restore, or if most clocks are set
-     * back by over a minute.
+     * time of the majority}. It decreases only after a restore, or if most clocks are set back by over a minute.
      */
     Instant now();
 

@@ -3,9 +3,8 @@ package io.jangada.objects;
 import java.util.Arrays;
 
 /**
- * Thrown if a {@link Command} or {@link Query} has thrown an exception, with the message of that exception. The
- * command has changed nothing. The cause names
- * the original line.
+ * Thrown if a {@link Command} or {@link Query} has thrown an exception, with the message of that exception. The command
+ * has changed nothing. The cause names the original line.
  */
 public final class CommandFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -30,7 +29,6 @@ public final class CommandFailedException extends RuntimeException {
 
     /** Returns whether the original exception has this class or a subclass of it. */
     public boolean is(Class<? extends Throwable> type) {
-        return type.getName().equals(exceptionClass)
-                || Arrays.asList(parents).contains(type.getName());
+        return type.getName().equals(exceptionClass) || Arrays.asList(parents).contains(type.getName());
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.objects;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.schema.Step;
 import java.util.ArrayList;
@@ -7,7 +9,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
+
 /**
  * The steps of one {@linkplain Replicated.Builder#migration migration}, which run in their order on each row, key,
  * event and scheduled command. A field is named with the stored name of its class, as in {@code "Order.cents"}.
@@ -28,7 +30,8 @@ public final class Migration {
     }
 
     /** Replaces each value of a field, also null, or each row of a table. */
-    public <T> Migration convert(String field, Class<T> stored, Function<? super T, ? extends @Nullable Object> function) {
+    public <T> Migration convert(
+            String field, Class<T> stored, Function<? super T, ? extends @Nullable Object> function) {
         return add(Step.Kind.CONVERT, field, "", requireNonNull(stored, "stored"), function);
     }
 
@@ -48,7 +51,10 @@ public final class Migration {
         return add(Step.Kind.FILL, field, "", requireNonNull(stored, "stored"), function);
     }
 
-    /** Deletes a field, a table, or the stored events or commands of a class. Also removes an unused enum value or subtype. */
+    /**
+     * Deletes a field, a table, or the stored events or commands of a class. Also removes an unused enum value or
+     * subtype.
+     */
     public Migration drop(String stored) {
         return add(Step.Kind.DROP, stored, "", null, old -> old);
     }
@@ -61,8 +67,9 @@ public final class Migration {
             Function<? super T, ? extends @Nullable Object> function) {
         requireNonNull(subject, "the stored name");
         requireNonNull(function, "function");
-        steps.add(bindings -> new Step(
-                kind, subject, name, input == null ? null : bindings.of(input), (Function<@Nullable Object, ?>) function));
+        steps.add(bindings ->
+                new Step(kind, subject, name, input == null ? null : bindings.of(input), (Function<@Nullable Object, ?>)
+                        function));
         return this;
     }
 

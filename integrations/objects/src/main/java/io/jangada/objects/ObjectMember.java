@@ -1,16 +1,12 @@
 package io.jangada.objects;
 
-import io.jangada.api.spi.CommandIntake;
-import io.jangada.objects.outcome.CommandEffect;
-import io.jangada.objects.outcome.TableSet;
-import io.jangada.objects.outcome.UserCall;
-import io.jangada.objects.schema.SchemaKeeper;
-import java.util.Optional;
-import io.jangada.api.internal.FolderBackups;
 import io.jangada.api.Observation;
 import io.jangada.api.ReadLevel;
+import io.jangada.api.internal.FolderBackups;
+import io.jangada.api.spi.CommandIntake;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.outcome.ChangeFeed;
+import io.jangada.objects.outcome.CommandEffect;
 import io.jangada.objects.outcome.EventPump;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.QueryCall;
@@ -19,12 +15,16 @@ import io.jangada.objects.outcome.ReplyWaiters;
 import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.Surroundings;
+import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.TransactionRunner;
+import io.jangada.objects.outcome.UserCall;
+import io.jangada.objects.schema.SchemaKeeper;
 import io.jangada.remote.RemoteHandler;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /** Connects the parts of a replicated object to a node. It has no threads, so a simulation can run it. */
 final class ObjectMember<S> {
     /** A command stays in flight for two commits. */
-    static final SessionOptions OPTIONS = SessionOptions.DEFAULT.withWaiting(true).withMaxInFlight(256);
+    static final SessionOptions OPTIONS =
+            SessionOptions.DEFAULT.withWaiting(true).withMaxInFlight(256);
 
     /** The classes, the listeners and the settings of a member. */
     record Setup<S>(
@@ -105,13 +106,7 @@ final class ObjectMember<S> {
         Observation unused = node.whileLeading(term -> {
             keeper.lead(term);
             TransactionRunner started = new TransactionRunner(
-                    term,
-                    node::groupTime,
-                    machine,
-                    new Parts(),
-                    setup.bounds,
-                    setup.options.deadline(),
-                    surroundings);
+                    term, node::groupTime, machine, new Parts(), setup.bounds, setup.options.deadline(), surroundings);
             runner = started;
             term.ended().thenRun(() -> runner = null);
             started.wake();
@@ -127,7 +122,8 @@ final class ObjectMember<S> {
         RowMap schema = machine.version().data().table(TableSet.SCHEMA);
         if (!schema.hasSameRows(snapshotSchema)) {
             snapshotSchema = schema;
-            snapshot = CompletableFuture.supplyAsync(node::takeSnapshot, surroundings.threads()).thenCompose(taken -> taken);
+            snapshot = CompletableFuture.supplyAsync(node::takeSnapshot, surroundings.threads())
+                    .thenCompose(taken -> taken);
         }
     }
 
@@ -136,8 +132,7 @@ final class ObjectMember<S> {
         return snapshot;
     }
 
-    <R extends @Nullable Object> CompletableFuture<R> execute(
-            Command<? super S, R> command, Executor callbacks) {
+    <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command, Executor callbacks) {
         requireOutside();
         boolean ofListener = delivery.isInListener();
         byte kind = ofListener ? OutcomeMachine.LISTENER_COMMAND : OutcomeMachine.COMMAND;
@@ -172,7 +167,8 @@ final class ObjectMember<S> {
         return node.read(level, () -> queries.readingOf(machine.version().data()))
                 .thenCompose(reading -> keeper.isReadable(reading.data(), level.equals(ReadLevel.LINEARIZABLE))
                         ? CompletableFuture.completedFuture(reading)
-                        : keeper.whenReadable(!isRemote, setup.options.deadline()).thenCompose(now -> dataFor(level, isRemote)));
+                        : keeper.whenReadable(!isRemote, setup.options.deadline())
+                                .thenCompose(now -> dataFor(level, isRemote)));
     }
 
     CompletableFuture<List<Replicated.PendingEvent>> pendingEvents(int limit, Executor callbacks) {
@@ -245,7 +241,9 @@ final class ObjectMember<S> {
 
         @Override
         public CompletableFuture<Boolean> submit(byte[] request) {
-            return ownSession.submit(request).thenApply(reply -> RequestCodec.Reply.of(reply) == RequestCodec.Reply.RESULT);
+            return ownSession
+                    .submit(request)
+                    .thenApply(reply -> RequestCodec.Reply.of(reply) == RequestCodec.Reply.RESULT);
         }
 
         @Override

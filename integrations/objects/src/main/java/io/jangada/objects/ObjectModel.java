@@ -1,19 +1,14 @@
 package io.jangada.objects;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.jangada.objects.json.Defaults;
-import io.jangada.objects.schema.Fit;
-import io.jangada.objects.schema.Release;
-import io.jangada.objects.schema.SchemaKeeper;
-import io.jangada.objects.schema.Step;
-import java.util.LinkedHashMap;
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.objects.formatone.NewClasses;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ChangeFeed;
@@ -27,10 +22,15 @@ import io.jangada.objects.outcome.TableRows;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.TimerRows;
 import io.jangada.objects.outcome.UserCall;
+import io.jangada.objects.schema.Fit;
+import io.jangada.objects.schema.Release;
+import io.jangada.objects.schema.SchemaKeeper;
+import io.jangada.objects.schema.Step;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -46,8 +46,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The classes of one release. It runs commands and queries on copies of the data. The
- * constructor lists all problems of the classes. Thread-safe.
+ * The classes of one release. It runs commands and queries on copies of the data. The constructor lists all problems of
+ * the classes. Thread-safe.
  */
 final class ObjectModel<S> {
     private static final int MAX_TIMER_NAME_CHARS = 1_024;
@@ -134,12 +134,24 @@ final class ObjectModel<S> {
     /** Returns these classes for the data of format 1. */
     NewClasses forFormatOne() {
         return new NewClasses(
-                state, initial, commands, events, release.dropped(), table -> ((Table<?, ?>) table).rows, ReplayContext::run);
+                state,
+                initial,
+                commands,
+                events,
+                release.dropped(),
+                table -> ((Table<?, ?>) table).rows,
+                ReplayContext::run);
     }
 
     /** Returns the changes of a command that does nothing: the initial state, and the rows of added tables. */
     List<TableSet.Change> initialChanges(TableSet data) {
-        return new WorkingCopy<>(state, initial, new UserCall(data, 0), release.forReading(data).ofState(), true).changes(false);
+        return new WorkingCopy<>(
+                        state,
+                        initial,
+                        new UserCall(data, 0),
+                        release.forReading(data).ofState(),
+                        true)
+                .changes(false);
     }
 
     /** Sends a request in a frame, and completes its future on the executor. */
@@ -200,7 +212,9 @@ final class ObjectModel<S> {
     }
 
     S copyOf(UserCall call) {
-        return new WorkingCopy<>(state, initial, call, release.forReading(call.data).ofState(), false).state;
+        return new WorkingCopy<>(
+                        state, initial, call, release.forReading(call.data).ofState(), false)
+                .state;
     }
 
     /** Runs a query on a copy, which then belongs to the caller. */
@@ -343,7 +357,8 @@ final class ObjectModel<S> {
             // Rounds up, so that the command never sees an earlier time.
             long dueMillis =
                     time.isBefore(now()) ? nowMillis : time.plusNanos(999_999).toEpochMilli();
-            change(TimerRows.schedule(timers, name, dueMillis, dueMillis, RequestCodec.forLog(OutcomeMachine.COMMAND, json)));
+            change(TimerRows.schedule(
+                    timers, name, dueMillis, dueMillis, RequestCodec.forLog(OutcomeMachine.COMMAND, json)));
         }
 
         @Override

@@ -36,9 +36,8 @@ final class ObjectReplies {
                 .findFirst()
                 .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                 .orElse("an unknown line");
-        return RequestCodec.Reply.FAILED.withText(
-                why.getClass().getName() + "\n" + location + parents + "\n"
-                        + message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)));
+        return RequestCodec.Reply.FAILED.withText(why.getClass().getName() + "\n" + location + parents + "\n"
+                + message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)));
     }
 
     /** The message is user code too, and its failure must not stop the leader. */

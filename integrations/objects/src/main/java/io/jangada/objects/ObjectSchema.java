@@ -1,12 +1,13 @@
 package io.jangada.objects;
 
-import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.formatone.BackupConversion;
+import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.UserCall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+
 /**
  * Tests in your own build that a release fits the data of an earlier one. It starts no member. A failed test throws an
  * {@link AssertionError} with the message that the start of a member would have.

@@ -1,13 +1,12 @@
 package io.jangada.objects;
 
-import io.jangada.core.config.Limits;
-import java.util.LinkedHashMap;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.Jangada;
 import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
+import io.jangada.core.config.Limits;
 import io.jangada.objects.formatone.BackupConversion;
 import io.jangada.objects.formatone.MovingNode;
 import io.jangada.objects.outcome.ChangeFeed;
@@ -21,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods are thread-safe. Futures complete on a small pool of threads, so a dependent action never blocks the
  * node. They fail with a {@link CommandFailedException}, a {@link ResultLostException} or an
- * {@link io.jangada.api.error.RaftException}. Those threads, the listeners, commands and queries have
- * the context class loader of the thread that has started the member.
+ * {@link io.jangada.api.error.RaftException}. Those threads, the listeners, commands and queries have the context class
+ * loader of the thread that has started the member.
  *
  * @param <S> the state
  */
@@ -112,9 +112,7 @@ public final class Replicated<S> implements AutoCloseable {
         return member.pendingEvents(limit, running::complete);
     }
 
-    /**
-     * Removes an undelivered event on all members, and returns whether it existed.
-     */
+    /** Removes an undelivered event on all members, and returns whether it existed. */
     public CompletableFuture<Boolean> dropEvent(long id) {
         return member.dropEvent(id, running::complete);
     }
@@ -145,9 +143,9 @@ public final class Replicated<S> implements AutoCloseable {
         private Consumer<RemoteServer.Builder<?>> serverSettings = server -> {};
         private BooleanSupplier delivers = () -> true;
         private SessionOptions options = ObjectMember.OPTIONS;
-        private final ObjectModel.Evolution evolution = new ObjectModel.Evolution(new LinkedHashMap<>(), new LinkedHashMap<>());
-        private final List<Function<ObjectModel<S>, Consumer<ChangeFeed.Difference>>> changes =
-                new ArrayList<>();
+        private final ObjectModel.Evolution evolution =
+                new ObjectModel.Evolution(new LinkedHashMap<>(), new LinkedHashMap<>());
+        private final List<Function<ObjectModel<S>, Consumer<ChangeFeed.Difference>>> changes = new ArrayList<>();
         private TransactionRunner.Bounds bounds = TransactionRunner.Bounds.DEFAULT;
         private @Nullable String clientAddress;
 
@@ -253,7 +251,8 @@ public final class Replicated<S> implements AutoCloseable {
             Migration migration = new Migration();
             steps.accept(migration);
             if (evolution.migrations().putIfAbsent(requireNonNull(name, "name"), migration) != null) {
-                throw new IllegalArgumentException("The builder has the migration \"" + name + "\" twice. Rename the new one");
+                throw new IllegalArgumentException(
+                        "The builder has the migration \"" + name + "\" twice. Rename the new one");
             }
             return this;
         }
@@ -353,8 +352,7 @@ public final class Replicated<S> implements AutoCloseable {
             ObjectMember.Setup<S> setup = setup();
             OutcomeMachine machine = new OutcomeMachine();
             ExecutorService threads = Surroundings.newThreads();
-            var node = MovingNode.start(
-                    machine, setup.model().forFormatOne(), nodeSettings, options.deadline());
+            var node = MovingNode.start(machine, setup.model().forFormatOne(), nodeSettings, options.deadline());
             Surroundings surroundings = GuardedTasks.around(Surroundings.on(threads), node, machine);
             return new RunningObject<>(new ObjectMember<>(node, machine, setup, surroundings, node), threads);
         }

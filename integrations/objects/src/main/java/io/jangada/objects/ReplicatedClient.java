@@ -2,7 +2,6 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.session.SessionOptions;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.objects.json.Bindings;
@@ -11,6 +10,7 @@ import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.remote.RemoteClient;
 import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +99,8 @@ public final class ReplicatedClient<S> implements AutoCloseable {
 
     private RequestBindings bound(Object request, boolean isCommand) {
         return (isCommand ? boundCommands : boundQueries)
-                .computeIfAbsent(Bindings.classOf(request), type -> bind(type, isCommand ? Command.class : Query.class));
+                .computeIfAbsent(
+                        Bindings.classOf(request), type -> bind(type, isCommand ? Command.class : Query.class));
     }
 
     private static RequestBindings bind(Class<?> request, Class<?> contract) {

@@ -1,19 +1,18 @@
 package io.jangada.objects;
 
-import io.jangada.objects.json.UnstorableException;
-import java.util.concurrent.CompletableFuture;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.SnapshotMeta;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.remote.RemoteServer;
 import io.jangada.session.ResultCodec;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
@@ -22,6 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,7 +79,9 @@ final class RunningObject<S> {
         boolean isAlone = List.copyOf(raft.currentMembership().voters()).equals(List.of(raft.self()));
         boolean isCurrent = isAlone
                 ? caughtUp.join()
-                : caughtUp.copy().completeOnTimeout(false, LEADER_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+                : caughtUp.copy()
+                        .completeOnTimeout(false, LEADER_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
         try {
             member.start(isCurrent);
         } catch (UnstorableException e) {
@@ -97,7 +99,9 @@ final class RunningObject<S> {
         while (node.status().health() == NodeStatus.Health.RUNNING
                 && node.status().appliedIndex() < index
                 && node.status().raft().damage().isNone()
-                && node.newestSnapshot().filter(newest -> newest.index() == index).isPresent()) {
+                && node.newestSnapshot()
+                        .filter(newest -> newest.index() == index)
+                        .isPresent()) {
             LockSupport.parkNanos(POLL_NANOS);
         }
     }

@@ -25,8 +25,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map for a field of a {@link Replicated} state. A command decodes only the
- * rows that it uses, so its cost does not depend on the size of the table.
+ * A sorted map for a field of a {@link Replicated} state. A command decodes only the rows that it uses, so its cost
+ * does not depend on the size of the table.
  *
  * <pre>{@code
  * final class Bank {

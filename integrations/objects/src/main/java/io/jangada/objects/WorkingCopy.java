@@ -1,12 +1,12 @@
 package io.jangada.objects;
 
-import io.jangada.objects.json.Defaults;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.QueryCall;
 import io.jangada.objects.outcome.RowMap;
@@ -45,7 +45,12 @@ final class WorkingCopy<S> {
      * @param initial the state if the data has none. Its rows are added to each table that the data does not know
      * @param writes whether the changes will be stored
      */
-    WorkingCopy(Bindings.OfState bindings, Supplier<? extends S> initial, UserCall call, @Nullable Defaults defaults, boolean writes) {
+    WorkingCopy(
+            Bindings.OfState bindings,
+            Supplier<? extends S> initial,
+            UserCall call,
+            @Nullable Defaults defaults,
+            boolean writes) {
         this.bindings = bindings;
         this.call = call;
         this.writes = writes;
@@ -98,7 +103,8 @@ final class WorkingCopy<S> {
             for (Map.Entry<String, Map.Entry<Object, Object>> row : List.copyOf(rows.touched.entrySet())) {
                 String path =
                         table.binding.field.getName() + "[" + row.getValue().getKey() + "]";
-                byte[] bytes = scope.write(table.binding.rows, row.getValue().getValue(), path, BindingScope.MAX_ROW_BYTES);
+                byte[] bytes =
+                        scope.write(table.binding.rows, row.getValue().getValue(), path, BindingScope.MAX_ROW_BYTES);
                 TableSet.Change change = new TableSet.Change(nameOf(table.binding), row.getKey(), bytes);
                 if (rows.written.contains(row.getKey())) {
                     Object unused = table.keyOf(row.getKey()); // Fails if the stored key would find another row.
@@ -203,8 +209,7 @@ final class WorkingCopy<S> {
         }
 
         private byte[] encoded(Object row) {
-            return new BindingScope(BindingScope.Use.ROW)
-                    .write(binding.rows, row, "", BindingScope.MAX_MESSAGE_BYTES);
+            return new BindingScope(BindingScope.Use.ROW).write(binding.rows, row, "", BindingScope.MAX_MESSAGE_BYTES);
         }
     }
 }

@@ -106,8 +106,8 @@ final class QueryBudgetTest {
 
     @Test
     void tooManyRowsOrKeysAreRefusedAndPagesReadThem() {
-        for (Query<Site, Object> large : List.<Query<Site, Object>>of(
-                site -> site.read(ROWS), site -> List.copyOf(site.users.keySet()))) {
+        for (Query<Site, Object> large :
+                List.<Query<Site, Object>>of(site -> site.read(ROWS), site -> List.copyOf(site.users.keySet()))) {
             assertThat(failure(read(large)))
                     .isInstanceOf(CommandRejectedException.class)
                     .hasMessageContaining("Table.pages");

@@ -1,5 +1,8 @@
 package io.jangada.objects;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.jangada.objects.outcome.ObjectVersion;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.UserCall;
@@ -12,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -23,12 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** Passes data from one release to the next, without members. Each refusal is followed by its advice. */
 final class SchemaRulesTest {
     static final class One {
-        enum Size { S, M, XL }
+        enum Size {
+            S,
+            M,
+            XL
+        }
 
         record Seat(String row, One.Size size) {}
 
@@ -52,7 +57,11 @@ final class SchemaRulesTest {
     }
 
     static final class Two {
-        enum Size { S, M, L }
+        enum Size {
+            S,
+            M,
+            L
+        }
 
         record Seat(Two.Size size, String line) {}
 
@@ -80,14 +89,17 @@ final class SchemaRulesTest {
             m -> m.rename("Shop.nextId", "nextOrderId"),
             m -> m.rename("Shop.items", "stock"),
             m -> m.convert("Item.price", Double.class, BigDecimal::valueOf),
-            m -> m.rename("Item.tags", "list").fill("Item.tags", OldTags.class, old -> Set.copyOf(old.list)).drop("Item.list"),
+            m -> m.rename("Item.tags", "list")
+                    .fill("Item.tags", OldTags.class, old -> Set.copyOf(old.list))
+                    .drop("Item.list"),
             m -> m.rename("Size.XL", "L"),
             m -> m.rename("Seat.row", "line"),
             m -> m.convertKeys("Shop.credits", One.Email.class, old -> new Two.Email(old.text)),
             m -> m.convert("Shop.credits", Long.class, Two.Credit::new));
 
     private static Replicated.Builder<Two.Shop> two(int without) {
-        Replicated.Builder<Two.Shop> builder = Replicated.transactional(Two.Shop::new).added("Item.active", true);
+        Replicated.Builder<Two.Shop> builder =
+                Replicated.transactional(Two.Shop::new).added("Item.active", true);
         for (int i = 0; i < STEPS.size(); i++) {
             if (i != without) {
                 builder.migration("step " + i, STEPS.get(i));
@@ -151,7 +163,8 @@ final class SchemaRulesTest {
     @Test
     void aMigrationRunsOnceAndCannotGainSteps() {
         Consumer<Migration> times100 = m -> m.convert("Shop.nextId", Long.class, id -> 100 * id);
-        Replicated.Builder<One.Shop> next = Replicated.transactional(One.Shop::new).migration("cents", times100);
+        Replicated.Builder<One.Shop> next =
+                Replicated.transactional(One.Shop::new).migration("cents", times100);
         TableSet data = opened(next, first(true));
 
         assertThat(stateOf(next, data).nextId).isEqualTo(700);
@@ -220,8 +233,10 @@ final class SchemaRulesTest {
     void aDefaultIsStoredAndOnlyAnEarlierReleaseMayLackItsField() {
         TableSet added = opened(Replicated.transactional(Five.Site::new), stored(Plain.Site::new));
 
-        assertThat(stateOf(Replicated.transactional(Nine.Site::new), added).limit).isEqualTo(5);
-        assertThat(stateOf(Replicated.transactional(Plain.Site::new), added).name).isEmpty();
+        assertThat(stateOf(Replicated.transactional(Nine.Site::new), added).limit)
+                .isEqualTo(5);
+        assertThat(stateOf(Replicated.transactional(Plain.Site::new), added).name)
+                .isEmpty();
         assertThatThrownBy(() -> opened(Replicated.transactional(Plain.Site::new), stored(Five.Site::new)))
                 .hasMessageContaining("m.drop(\"Site.limit\")");
         assertThatThrownBy(() -> opened(Replicated.transactional(Varying.Site::new), stored(Plain.Site::new)))
@@ -282,8 +297,10 @@ final class SchemaRulesTest {
         assertThatThrownBy(() -> ObjectSchema.of(two(0)).assertUpgradeFrom(file))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("Shop.nextId");
-        assertThatThrownBy(() -> ObjectSchema.of(two(-1)).assertRollbackTo(file)).hasMessageContaining("step 0");
+        assertThatThrownBy(() -> ObjectSchema.of(two(-1)).assertRollbackTo(file))
+                .hasMessageContaining("step 0");
         Files.writeString(file, "<<<<<<< HEAD");
-        assertThatThrownBy(() -> ObjectSchema.of(two(-1)).assertUpgradeFrom(file)).hasMessageContaining("ObjectSchema.write");
+        assertThatThrownBy(() -> ObjectSchema.of(two(-1)).assertUpgradeFrom(file))
+                .hasMessageContaining("ObjectSchema.write");
     }
 }

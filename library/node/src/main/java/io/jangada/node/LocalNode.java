@@ -2,7 +2,6 @@ package io.jangada.node;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.internal.MemberReports;
 import io.jangada.api.GroupId;
 import io.jangada.api.Leadership;
 import io.jangada.api.MetricsListener;
@@ -15,6 +14,7 @@ import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.GroupErrors;
+import io.jangada.api.internal.MemberReports;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;

@@ -106,7 +106,8 @@ public final class NodeFolder {
             while (log.firstIndex() <= next && next <= log.lastIndex()) {
                 List<Entry> read = stopped.log().read(next, log.lastIndex(), READ_BYTES);
                 if (read.isEmpty()) {
-                    throw new IOException("Cannot read entry " + next + " in " + path + ". Start the node to repair it");
+                    throw new IOException(
+                            "Cannot read entry " + next + " in " + path + ". Start the node to repair it");
                 }
                 read.forEach(entries);
                 next += read.size();

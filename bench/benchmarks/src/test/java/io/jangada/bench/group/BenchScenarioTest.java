@@ -51,11 +51,7 @@ final class BenchScenarioTest {
 
         assertThat(table.rows().stream().map(row -> row.get(0)).distinct())
                 .containsExactly(
-                        "no rows",
-                        "1,000 rows",
-                        "10,000 rows",
-                        "10 MB, no snapshot",
-                        "10 MB, during a snapshot");
+                        "no rows", "1,000 rows", "10,000 rows", "10 MB, no snapshot", "10 MB, during a snapshot");
         assertThat(table.rows()).allSatisfy(row -> assertThat(row).hasSameSizeAs(table.columns()));
         assertThat(folder).isEmptyDirectory();
     }

@@ -51,7 +51,8 @@ public final class BackupConversion {
             for (Backup.Piece piece = pieces.next(PIECE_BYTES); piece != null; piece = pieces.next(PIECE_BYTES)) {
                 content.writeBytes(piece.bytes());
             }
-            target.restore(source.meta().index(), source.meta().term(), new ByteArrayInputStream(content.toByteArray()));
+            target.restore(
+                    source.meta().index(), source.meta().term(), new ByteArrayInputStream(content.toByteArray()));
             return source.meta();
         }
     }

@@ -43,7 +43,8 @@ final class FormatOneState {
                 : (ObjectNode) schema.resolve(schema.stateType, BindingScope.parse(json, 0));
         ObjectNode fields = all.objectNode().setAll(all);
         classes.state().tables().forEach(table -> fields.remove(table.name));
-        this.object = json.length == 0 ? initial : requireNonNull(read(classes.state().root(), fields, name));
+        this.object =
+                json.length == 0 ? initial : requireNonNull(read(classes.state().root(), fields, name));
         this.checks = new ReplayChecks(classes, object);
         noteShared(classes.state().root(), object, schema.sharedIn(fields, ""), name);
         classes.state().tables().forEach(table -> fill(table, all.path(table.name)));
@@ -61,7 +62,8 @@ final class FormatOneState {
     /** Returns JSON in which each place has a copy of a shared object. */
     static JsonNode treeOf(Binding binding, Object value, String path) {
         return BindingScope.parse(
-                write(new BindingScope(BindingScope.Use.RESULT), binding, value, path, BindingScope.MAX_MESSAGE_BYTES), 0);
+                write(new BindingScope(BindingScope.Use.RESULT), binding, value, path, BindingScope.MAX_MESSAGE_BYTES),
+                0);
     }
 
     private void noteShared(Binding binding, Object holder, List<String> pointers, String path) {
@@ -122,7 +124,8 @@ final class FormatOneState {
     TableSet rows() {
         BindingScope scope = new BindingScope(BindingScope.Use.ROW);
         List<TableSet.Change> changes = new ArrayList<>();
-        changes.add(new TableSet.Change(TableSet.ROOT, "", row(scope, classes.state().root(), schema.stateType, object, name)));
+        changes.add(new TableSet.Change(
+                TableSet.ROOT, "", row(scope, classes.state().root(), schema.stateType, object, name)));
         for (Binding.OfTable table : classes.state().tables()) {
             List<String> types = schema.itemTypesOf(table.name);
             classes.rowsOf().apply(requireNonNull(table.in(object))).touched.forEach((key, row) -> {

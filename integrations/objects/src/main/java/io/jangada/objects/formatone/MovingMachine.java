@@ -101,7 +101,10 @@ final class MovingMachine extends ForwardingStateMachine<SessionReply<byte[]>> {
                 isSettled = entry[REQUEST_START] != OldLog.FORMAT;
                 if (!isSettled) {
                     old = new OldLog();
-                    old.sessions.restore(index, term, new ByteArrayInputStream(bytesOf(machine.snapshot().orElseThrow())));
+                    old.sessions.restore(
+                            index,
+                            term,
+                            new ByteArrayInputStream(bytesOf(machine.snapshot().orElseThrow())));
                     holdCalls();
                 }
             }

@@ -1,10 +1,5 @@
 package io.jangada.objects.formatone;
 
-import io.jangada.api.spi.CommandIntake;
-import io.jangada.core.model.NodeId;
-import java.util.Map;
-import io.jangada.api.internal.MemberReports;
-import io.jangada.api.internal.FolderBackups;
 import io.jangada.Jangada;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.Leadership;
@@ -14,7 +9,11 @@ import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.internal.FolderBackups;
+import io.jangada.api.internal.MemberReports;
 import io.jangada.api.internal.ReleaseGate;
+import io.jangada.api.spi.CommandIntake;
+import io.jangada.core.model.NodeId;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.session.SessionReply;
@@ -22,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * A node whose commands, reads and jobs wait while its data has format 1. When all members run this release, the leader
  * converts its committed state, and sends the result through the log.
  */
-public final class MovingNode extends ForwardingNode<SessionReply<byte[]>> implements CommandIntake<SessionReply<byte[]>>, FolderBackups, MemberReports {
+public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
+        implements CommandIntake<SessionReply<byte[]>>, FolderBackups, MemberReports {
     static final String CANNOT_MOVE = "Cannot move the data of Replicated.builder: ";
     static final String WAITS = "The data of Replicated.builder is not moved yet. Start all members with this release,"
             + " remove those that are lost, and check the log of the leader";
@@ -150,7 +151,8 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>> imple
         return machine.moved
                 .thenApply(any -> true)
                 .completeOnTimeout(false, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS)
-                .thenCompose(moved -> moved ? call.get() : CompletableFuture.failedFuture(new NotLeaderException(WAITS)));
+                .thenCompose(
+                        moved -> moved ? call.get() : CompletableFuture.failedFuture(new NotLeaderException(WAITS)));
     }
 
     /** Holds a request, because release 0.7.0 could not apply it. */

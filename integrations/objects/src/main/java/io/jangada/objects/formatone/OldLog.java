@@ -2,10 +2,10 @@ package io.jangada.objects.formatone;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.objects.outcome.ObjectVersion;
+import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionStateMachine;
 import java.io.ByteArrayOutputStream;
@@ -28,7 +28,8 @@ final class OldLog implements StateMachine<byte[]> {
     static final byte FORMAT = '1';
     static final int IDS_PER_MILLI = 1_000;
 
-    private static final byte[] UNKNOWN = RequestCodec.Reply.UNKNOWN.withText("The data is being moved, and the result is not known");
+    private static final byte[] UNKNOWN =
+            RequestCodec.Reply.UNKNOWN.withText("The data is being moved, and the result is not known");
 
     /** The content of a snapshot. The state is empty if the schema is. */
     static final class Base {

@@ -87,7 +87,8 @@ final class OldSchema {
         }
         if (json.isObject()) {
             json.fieldNames().forEachRemaining(field -> {
-                if (!isEmpty(json.get(field), classes.getOrDefault(type, Map.of()).getOrDefault(field, ""))) {
+                if (!isEmpty(
+                        json.get(field), classes.getOrDefault(type, Map.of()).getOrDefault(field, ""))) {
                     filled.add(rawOf(type) + "." + field);
                 }
             });
@@ -107,12 +108,14 @@ final class OldSchema {
         } else if (type.equals("byte[]")) {
             return json.isNull() || json.asText().isEmpty();
         }
-        return json.isNull() || (!type.equals("String") && Set.of("0", "false", "0x0.0p0").contains(json.asText()));
+        return json.isNull()
+                || (!type.equals("String") && Set.of("0", "false", "0x0.0p0").contains(json.asText()));
     }
 
     /** Records the old fields that are absent from the JSON of a new class. */
     JsonNode compare(String type, JsonNode json) {
-        for (String field : json.isObject() ? classes.getOrDefault(type, Map.of()).keySet() : Set.<String>of()) {
+        for (String field :
+                json.isObject() ? classes.getOrDefault(type, Map.of()).keySet() : Set.<String>of()) {
             if (!json.has(field)) {
                 lacking.add(rawOf(type) + "." + field);
             }
@@ -125,8 +128,8 @@ final class OldSchema {
         if (json instanceof ObjectNode object) {
             Map<String, String> fields = classes.getOrDefault(type, Map.of());
             object.fieldNames()
-                    .forEachRemaining(
-                            field -> object.set(field, change.apply(fields.getOrDefault(field, ""), object.get(field))));
+                    .forEachRemaining(field ->
+                            object.set(field, change.apply(fields.getOrDefault(field, ""), object.get(field))));
         } else if (json instanceof ArrayNode array) {
             boolean isArray = type.endsWith("[]");
             String only = isArray ? type.substring(0, type.length() - 2) : optionOf(type, json);
@@ -181,8 +184,9 @@ final class OldSchema {
         }
         List<String> found = new ArrayList<>();
         json.fieldNames()
-                .forEachRemaining(field -> found.addAll(
-                        sharedIn(json.get(field), pointer + "/" + field.replace("~", "~0").replace("/", "~1"))));
+                .forEachRemaining(field -> found.addAll(sharedIn(
+                        json.get(field),
+                        pointer + "/" + field.replace("~", "~0").replace("/", "~1"))));
         for (int i = 0; json.isArray() && i < json.size(); i++) {
             found.addAll(sharedIn(json.get(i), pointer + "/" + i));
         }

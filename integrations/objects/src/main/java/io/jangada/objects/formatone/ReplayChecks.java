@@ -45,7 +45,10 @@ final class ReplayChecks {
     /** Records that these parts of a row are copies of objects that the old state has in several places. */
     void keepUnchanged(Binding binding, Object row, List<String> pointers, String path) {
         JsonNode json = FormatOneState.treeOf(binding, row, path);
-        shared.put(row, new Shared(binding, path, pointers, pointers.stream().map(json::at).toList()));
+        shared.put(
+                row,
+                new Shared(
+                        binding, path, pointers, pointers.stream().map(json::at).toList()));
     }
 
     /** @param kind that of the old collection, or null if it is unknown */
@@ -148,7 +151,10 @@ final class ReplayChecks {
             return;
         } else if (value instanceof Object[] array) {
             Arrays.stream(array).forEach(this::requireStorable);
-        } else if (value instanceof Collection || value instanceof Map || value instanceof Optional || value instanceof Map.Entry) {
+        } else if (value instanceof Collection
+                || value instanceof Map
+                || value instanceof Optional
+                || value instanceof Map.Entry) {
             if (ContainerKind.of(value) == null) {
                 throw new UnstorableException("it stores a " + value.getClass().getName());
             }

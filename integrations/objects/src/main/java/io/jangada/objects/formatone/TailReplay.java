@@ -84,7 +84,8 @@ final class TailReplay {
         Set<String> copies = state().copies;
         if (!copies.isEmpty()) {
             notes.add("An object that was stored in several places has become a copy in each. The " + copies.size()
-                    + " rows with such a copy start with " + copies.stream().limit(20).toList());
+                    + " rows with such a copy start with "
+                    + copies.stream().limit(20).toList());
         }
         return SessionStateMachine.withoutSessions(
                 ObjectVersion.initial(rows, events, lastEventId + 1), SessionLimits.DEFAULT);
@@ -99,7 +100,8 @@ final class TailReplay {
             throw new UnstorableException("the data has values in " + filled + ", which these classes lack. After a"
                     + " rename, add @StoredName. To drop a field, pass it to discardFields");
         } else if (commands > 0 && !unnamed.isEmpty()) {
-            throw uncertain("the commands after the snapshot", "they could set " + unnamed + ", which the classes lack");
+            throw uncertain(
+                    "the commands after the snapshot", "they could set " + unnamed + ", which the classes lack");
         }
         schema.lacking.forEach(field -> notes.add("The field " + field + " is dropped"));
     }

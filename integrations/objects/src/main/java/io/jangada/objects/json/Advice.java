@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /** The texts that tell a user which line makes the classes fit the data. */
 public final class Advice {
     private Advice() {}
@@ -22,7 +23,9 @@ public final class Advice {
     /** Describes a stored name that the classes lack. The other name can be its new one. */
     public static String lacking(String subject, @Nullable String other) {
         return "the data has " + subject + ", which this release lacks. "
-                + (other == null ? "To keep it, declare it again" : "If you have renamed it, add " + rename(subject, other))
+                + (other == null
+                        ? "To keep it, declare it again"
+                        : "If you have renamed it, add " + rename(subject, other))
                 + ". To delete it, add " + line("drop", subject);
     }
 

@@ -2,24 +2,22 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.TreeMap;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The stored form of one declared type. Only declared types decide which classes are created. Thread-safe.
- */
+/** The stored form of one declared type. Only declared types decide which classes are created. Thread-safe. */
 public abstract class Binding {
     final Class<?> type;
 
@@ -65,7 +63,8 @@ public abstract class Binding {
         @Override
         void write(Object value, BindingScope out) throws IOException {
             if (!shape.boxed.isInstance(value)) {
-                throw new UnstorableException("it holds a " + value.getClass().getName() + ". Store a " + shape.type.getSimpleName());
+                throw new UnstorableException(
+                        "it holds a " + value.getClass().getName() + ". Store a " + shape.type.getSimpleName());
             } else if (value instanceof Long || value instanceof Integer) {
                 out.json().writeNumber(((Number) value).longValue());
             } else if (value instanceof Boolean flag) {
@@ -253,8 +252,7 @@ public abstract class Binding {
             }
             out.json().writeStartArray();
             out.json().writeString(name);
-            out.writePart(
-                    requireNonNull(options.get(name)), value, step(name));
+            out.writePart(requireNonNull(options.get(name)), value, step(name));
             out.json().writeEndArray();
         }
 
@@ -272,7 +270,10 @@ public abstract class Binding {
         @Override
         JsonNode describe(Description schema) {
             return schema.add(
-                    this, "one of", "choice", all -> options.forEach((name, each) -> all.set(name, each.describe(schema))));
+                    this,
+                    "one of",
+                    "choice",
+                    all -> options.forEach((name, each) -> all.set(name, each.describe(schema))));
         }
 
         /** Returns a choice for each single class. */

@@ -2,12 +2,12 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.node.POJONode;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.POJONode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -124,8 +124,7 @@ public final class BindingScope {
     }
 
     /** Returns the bytes of a value. The path is for errors. */
-    public byte[] write(
-            Binding binding, @Nullable Object value, String path, int maxBytes) {
+    public byte[] write(Binding binding, @Nullable Object value, String path, int maxBytes) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] part, int offset, int length) {
@@ -167,8 +166,7 @@ public final class BindingScope {
         }
     }
 
-    void writePart(Binding binding, @Nullable Object value, String step)
-            throws IOException {
+    void writePart(Binding binding, @Nullable Object value, String step) throws IOException {
         try {
             if (++depth > MAX_DEPTH) {
                 throw tooDeep();
@@ -229,8 +227,10 @@ public final class BindingScope {
         for (Unknown each : unknownInOrder) {
             if (!each.written && created.contains(each.owner.family)) {
                 each.fields.forEach((field, value) -> {
-                    JsonNode usual = defaults == null ? null : defaults.of(each.owner).get(field);
-                    if (usual == null || !(usual.equals(value) || (usual.isArray() && isEmpty(usual) && isEmpty(value)))) {
+                    JsonNode usual =
+                            defaults == null ? null : defaults.of(each.owner).get(field);
+                    if (usual == null
+                            || !(usual.equals(value) || (usual.isArray() && isEmpty(usual) && isEmpty(value)))) {
                         throw each.owner.unknownField(field, "the command replaces an object, and would lose its ");
                     }
                 });

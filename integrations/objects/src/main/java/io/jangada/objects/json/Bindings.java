@@ -41,8 +41,7 @@ public final class Bindings {
     private final Map<String, Binding> known = new HashMap<>();
 
     /** @param storedNames returns the name that replaces the one of a class or field, or null */
-    public Bindings(
-            Function<AnnotatedElement, @Nullable String> storedNames, Class<?> tableClass) {
+    public Bindings(Function<AnnotatedElement, @Nullable String> storedNames, Class<?> tableClass) {
         this.storedNames = storedNames;
         this.tableClass = tableClass;
     }

@@ -3,6 +3,7 @@ package io.jangada.objects.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.Map;
+
 /** The values of the fields that a stored object lacks, because they were added later. Immutable. */
 public record Defaults(Map<Object, JsonNode> byClass) {
     /** Gives no field a value. */

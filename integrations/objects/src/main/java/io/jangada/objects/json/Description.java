@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+
 /** Describes a type and all its classes in the JSON of the schema. docs/internals/formats/transactions.md has it. */
 public final class Description {
     public final ObjectNode json = BindingScope.TREES.createObjectNode();
@@ -54,7 +55,9 @@ public final class Description {
         });
     }
 
-    /** Runs the initializers. The first call makes their values the defaults, and a later one removes those that vary. */
+    /**
+     * Runs the initializers. The first call makes their values the defaults, and a later one removes those that vary.
+     */
     public void evaluateDefaults(Consumer<UnstorableException> onUnstorable) {
         forEachClass((fields, target) -> {
             ObjectNode values = json.objectNode();
@@ -89,7 +92,8 @@ public final class Description {
     /** Returns the defaults that a copy of {@link #json} has. */
     public Defaults defaultsIn(JsonNode copy) {
         Map<Object, JsonNode> all = new HashMap<>();
-        ids.forEach((identity, id) -> all.put(identity, copy.path("classes").path(id).path("defaults")));
+        ids.forEach((identity, id) ->
+                all.put(identity, copy.path("classes").path(id).path("defaults")));
         return new Defaults(all);
     }
 }

@@ -2,9 +2,8 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -16,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +112,9 @@ final class FieldsBinding extends Binding {
 
     /** Returns the fields of a new instance, or none if no constructor without parameters sets them. */
     ObjectNode initialValues() {
-        return factory.initializes ? (ObjectNode) jsonOf(this, factory.initial(), name) : BindingScope.TREES.createObjectNode();
+        return factory.initializes
+                ? (ObjectNode) jsonOf(this, factory.initial(), name)
+                : BindingScope.TREES.createObjectNode();
     }
 
     /** Returns the JSON of a value for a field, or null if this class lacks the field. */
@@ -176,7 +178,10 @@ final class FieldsBinding extends Binding {
                 if (in.use == BindingScope.Use.COMMAND && !BindingScope.isEmpty(json.get(field))) {
                     throw unknownField(field, "it has a value in ");
                 } else if (in.use == BindingScope.Use.MIGRATION) {
-                    String other = parts.keySet().stream().filter(each -> !json.has(each)).findFirst().orElse(null);
+                    String other = parts.keySet().stream()
+                            .filter(each -> !json.has(each))
+                            .findFirst()
+                            .orElse(null);
                     throw UnstorableException.advising(Advice.lacking(name + "." + field, other));
                 }
                 unknown.put(field, json.get(field));

@@ -2,14 +2,11 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.node.TextNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.LinkedHashMap;
-import java.util.StringTokenizer;
-import java.util.stream.Stream;
-import java.lang.reflect.Modifier;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.nio.CharBuffer;
 import java.time.Duration;
@@ -20,14 +17,17 @@ import java.time.LocalTime;
 import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.StringTokenizer;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Converts the keys of a table to strings that have the same order, so that members sort rows without the classes of
@@ -160,8 +160,9 @@ public final class TableKey {
         try {
             Object key = reader.apply(CharBuffer.wrap(stored));
             if (key instanceof Record && !encode(key).equals(stored)) {
-                throw new UnstorableException("the constructor of " + key.getClass().getSimpleName()
-                        + " changes a stored key to " + key + ", so its row could not be found");
+                throw new UnstorableException(
+                        "the constructor of " + key.getClass().getSimpleName() + " changes a stored key to " + key
+                                + ", so its row could not be found");
             }
             return key;
         } catch (ArithmeticException | NumberFormatException e) {
@@ -182,7 +183,10 @@ public final class TableKey {
         if (!form.equals("(")) {
             TableKey simple = form.equals("integer")
                     ? requireNonNull(SIMPLE.get(Long.class))
-                    : SIMPLE.values().stream().filter(each -> each.form.equals(form)).findAny().orElseThrow();
+                    : SIMPLE.values().stream()
+                            .filter(each -> each.form.equals(form))
+                            .findAny()
+                            .orElseThrow();
             return simple.reader.andThen(key -> key instanceof Long || key instanceof Boolean
                     ? BindingScope.TREES.valueToTree(key)
                     : TextNode.valueOf(key.toString()));

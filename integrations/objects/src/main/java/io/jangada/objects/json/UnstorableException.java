@@ -1,6 +1,7 @@
 package io.jangada.objects.json;
 
 import org.jspecify.annotations.Nullable;
+
 /** Thrown if a type or value cannot be written or read. The message starts with the path of the field. */
 public final class UnstorableException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;

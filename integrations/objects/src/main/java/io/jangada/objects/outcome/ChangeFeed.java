@@ -1,6 +1,5 @@
 package io.jangada.objects.outcome;
 
-import java.util.function.Predicate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +65,11 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
     private boolean working;
 
     /** @param readable tests whether the listener can get some data. If that changes, call {@link #restored} */
-    public ChangeFeed(OutcomeMachine machine, Consumer<Difference> listener, Predicate<TableSet> readable, Surroundings surroundings) {
+    public ChangeFeed(
+            OutcomeMachine machine,
+            Consumer<Difference> listener,
+            Predicate<TableSet> readable,
+            Surroundings surroundings) {
         this.machine = machine;
         this.listener = listener;
         this.readable = readable;

@@ -54,7 +54,12 @@ public final class EventPump {
     private int failures;
 
     /** @param accepts tests whether the events that belong to some data can be read */
-    public EventPump(RaftNode<?> node, OutcomeMachine machine, Receiver receiver, Predicate<TableSet> accepts, Surroundings surroundings) {
+    public EventPump(
+            RaftNode<?> node,
+            OutcomeMachine machine,
+            Receiver receiver,
+            Predicate<TableSet> accepts,
+            Surroundings surroundings) {
         this.node = node;
         this.machine = machine;
         this.receiver = receiver;
@@ -136,8 +141,7 @@ public final class EventPump {
         Set<Map.Entry<String, byte[]>> events = queue.rows().entrySet();
         if (events.isEmpty() || known.test(queue.rows().first())) {
             return deliver(queue, term);
-        } else if (queue.bytes() < StateLimit.MAX_EVENT_BYTES
-                && events.stream().noneMatch(known)) {
+        } else if (queue.bytes() < StateLimit.MAX_EVENT_BYTES && events.stream().noneMatch(known)) {
             unknownInQueue = queue;
             return CompletableFuture.completedFuture(queue);
         }

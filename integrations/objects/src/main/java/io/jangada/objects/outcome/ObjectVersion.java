@@ -138,7 +138,8 @@ public final class ObjectVersion implements StateSnapshot {
 
     /** Replaces or removes an event, if it still exists. */
     ObjectVersion withEventReplaced(String key, byte @Nullable [] event) {
-        Series queue = events.map.rows().containsKey(key) ? new Series(events.map.with(key, event), events.last) : events;
+        Series queue =
+                events.map.rows().containsKey(key) ? new Series(events.map.with(key, event), events.last) : events;
         return new ObjectVersion(
                 head, requests, replies, queue, aside.rows().containsKey(key) ? aside.with(key, event) : aside, data);
     }
@@ -193,7 +194,8 @@ public final class ObjectVersion implements StateSnapshot {
         RowMap recent = replies;
         while (recent.rows().size() > 1) {
             Map.Entry<String, byte[]> oldest = recent.rows().first();
-            long ageMillis = head.timeMillis() - ByteBuffer.wrap(oldest.getValue()).getLong();
+            long ageMillis =
+                    head.timeMillis() - ByteBuffer.wrap(oldest.getValue()).getLong();
             if (recent.bytes() <= maxBytes && ageMillis <= REPLY_LIFE_MILLIS) {
                 break;
             }

@@ -293,7 +293,8 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
                 throw otherFormat();
             } else if (version.requests.map().bytes() >= StateLimit.maxRequestBytes(version)) {
                 // The sessions count the length of this text, so it must be the same in all releases.
-                return RequestCodec.Reply.OVERLOADED.withText("Too many commands wait for the leader, and this call had no effect. Send fewer at once");
+                return RequestCodec.Reply.OVERLOADED.withText(
+                        "Too many commands wait for the leader, and this call had no effect. Send fewer at once");
             }
             if (term != termStart.term) {
                 termStart = new TermStart(term, version.requests.last());

@@ -1,12 +1,12 @@
 package io.jangada.objects.outcome;
 
-import java.util.Arrays;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,8 @@ public record RowMap(SharedTree<byte[]> rows, long bytes) {
     /** Returns whether another map has the same keys and bytes. */
     public boolean hasSameRows(RowMap other) {
         return bytes == other.bytes
-                && rows.entrySet().stream().allMatch(row -> Arrays.equals(row.getValue(), other.rows.get(row.getKey())));
+                && rows.entrySet().stream()
+                        .allMatch(row -> Arrays.equals(row.getValue(), other.rows.get(row.getKey())));
     }
 
     /** Returns the first row whose key is at least this number, or null. */

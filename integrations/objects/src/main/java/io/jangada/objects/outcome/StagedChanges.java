@@ -1,5 +1,7 @@
 package io.jangada.objects.outcome;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.Leadership;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.session.SessionReply;
@@ -16,10 +18,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
+
 /**
- * Makes changes of any size take effect at once. Ordinary outcomes store them in hidden tables, and one last entry moves
- * them to their places. Each outcome names its predecessor, so no command comes between them.
+ * Makes changes of any size take effect at once. Ordinary outcomes store them in hidden tables, and one last entry
+ * moves them to their places. Each outcome names its predecessor, so no command comes between them.
  */
 public final class StagedChanges {
     /** The table of a change to an undelivered event. */
@@ -74,12 +76,18 @@ public final class StagedChanges {
 
     /** Applies all changes or none, if the data is still this version. The last ones must fit into one entry. */
     public CompletableFuture<?> apply(ObjectVersion version, Iterator<TableSet.Change> changes, TableSet.Change last) {
-        return send(version, changes, each -> new TableSet.Change(
-                        HIDDEN + each.table(), each.key(), Objects.requireNonNullElse(each.value(), new byte[0])))
+        return send(
+                        version,
+                        changes,
+                        each -> new TableSet.Change(
+                                HIDDEN + each.table(),
+                                each.key(),
+                                Objects.requireNonNullElse(each.value(), new byte[0])))
                 .thenCompose(done -> propose(OutcomeMachine.SWITCH, List.of(last)));
     }
 
-    private <T> CompletableFuture<?> send(ObjectVersion version, Iterator<T> source, Function<T, TableSet.Change> form) {
+    private <T> CompletableFuture<?> send(
+            ObjectVersion version, Iterator<T> source, Function<T, TableSet.Change> form) {
         head = version.head;
         unsent.clear();
         CompletableFuture<@Nullable Object> done = new CompletableFuture<>();
@@ -106,17 +114,21 @@ public final class StagedChanges {
             done.complete(null);
             return;
         }
-        propose(OutcomeMachine.OUTCOME, chunk).whenCompleteAsync((applied, failure) -> {
-            if (failure != null && !(failure.getCause() instanceof CommandTooLargeException && chunk.size() > 1)) {
-                done.completeExceptionally(failure);
-                return;
-            } else if (failure != null) {
-                maxBytes = Math.max(1, maxBytes / 2);
-                Collections.reverse(chunk);
-                chunk.forEach(unsent::addFirst);
-            }
-            sendNext(source, done);
-        }, threads);
+        propose(OutcomeMachine.OUTCOME, chunk)
+                .whenCompleteAsync(
+                        (applied, failure) -> {
+                            if (failure != null
+                                    && !(failure.getCause() instanceof CommandTooLargeException && chunk.size() > 1)) {
+                                done.completeExceptionally(failure);
+                                return;
+                            } else if (failure != null) {
+                                maxBytes = Math.max(1, maxBytes / 2);
+                                Collections.reverse(chunk);
+                                chunk.forEach(unsent::addFirst);
+                            }
+                            sendNext(source, done);
+                        },
+                        threads);
     }
 
     private CompletableFuture<?> propose(byte kind, List<TableSet.Change> changes) {

@@ -75,7 +75,8 @@ final class StateLimit {
                 .putLong(maxBytes - (machine.sessionBytes() / step + 1) * step)
                 .putLong(leastRoomBytes)
                 .array();
-        return !machine.isUpgraded() || Arrays.equals(row, data.table(TABLE).rows().get(""))
+        return !machine.isUpgraded()
+                        || Arrays.equals(row, data.table(TABLE).rows().get(""))
                 ? List.of()
                 : List.of(new TableSet.Change(TABLE, "", row));
     }
@@ -85,7 +86,8 @@ final class StateLimit {
         ObjectVersion version = machine.version();
         boolean ofListener = work.isOfListener();
         if (!effect.events.isEmpty() && version.events().bytes() >= (ofListener ? 2 : 1) * MAX_EVENT_BYTES) {
-            return CommandEffect.none(RequestCodec.Reply.OVERLOADED.withText("The backlog of events is full, and the command had no effect. Check the listener, whose errors are"
+            return CommandEffect.none(RequestCodec.Reply.OVERLOADED.withText(
+                    "The backlog of events is full, and the command had no effect. Check the listener, whose errors are"
                             + " in the log of the leader, or drop an event with Replicated.dropEvent"));
         }
         long emitted = effect.eventBytes();

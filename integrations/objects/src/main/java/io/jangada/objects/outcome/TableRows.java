@@ -1,7 +1,5 @@
 package io.jangada.objects.outcome;
 
-import java.util.HashSet;
-import java.util.Set;
 import static java.util.Objects.requireNonNull;
 
 import java.util.HashSet;

@@ -48,7 +48,10 @@ public final class TimerRows {
 
     /** Returns a row with the same times and another command. */
     public static byte[] withJson(byte[] row, byte[] json) {
-        return ByteBuffer.allocate(HEADER_BYTES + 2 + json.length).put(row, 0, HEADER_BYTES + 2).put(json).array();
+        return ByteBuffer.allocate(HEADER_BYTES + 2 + json.length)
+                .put(row, 0, HEADER_BYTES + 2)
+                .put(json)
+                .array();
     }
 
     static long plannedMillisOf(byte[] row) {

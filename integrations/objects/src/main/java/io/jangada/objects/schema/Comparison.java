@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+
 /** The differences between a stored layout and that of a release. It pairs the classes by the fields that hold them. */
 final class Comparison {
     private static final List<String> INTEGERS = List.of("Byte", "Short", "Integer", "Long", "BigInteger");
@@ -48,8 +49,9 @@ final class Comparison {
         this.toRead = own.copy();
         String state = stored.type().asText();
         if (own.key().equals(Layout.STATE) && !own.type().asText().equals(state)) {
-            conflicts.add("the data belongs to the class " + state + ", not to " + own.type().asText()
-                    + ". Check the folder. If you have renamed the class, give it @StoredName(\"" + state + "\")");
+            conflicts.add("the data belongs to the class " + state + ", not to "
+                    + own.type().asText() + ". Check the folder. If you have renamed the class, give it @StoredName(\""
+                    + state + "\")");
         } else {
             boolean unused = fits(stored.type(), own.type(), false);
         }
@@ -74,7 +76,8 @@ final class Comparison {
             if (own.classes().has(nameOf(id)) || stored.classes().has(nameOf(ownId))) {
                 return false;
             }
-            renamed.add("the class " + id + " has another name. Add " + Advice.rename(id, ownId) + " before the other steps");
+            renamed.add("the class " + id + " has another name. Add " + Advice.rename(id, ownId)
+                    + " before the other steps");
         }
         if (visited.add(List.of(id, ownId, isKey))) {
             compareMembers(id, ownId, isKey);
@@ -98,7 +101,8 @@ final class Comparison {
     /** Returns whether a simple type can have each value of another one. */
     private static boolean holds(String wide, String narrow, boolean isKey) {
         int rank = INTEGERS.indexOf(simpleName(narrow));
-        boolean fitsDouble = (rank >= 0 && rank <= INTEGERS.indexOf("Integer")) || simpleName(narrow).equals("Float");
+        boolean fitsDouble = (rank >= 0 && rank <= INTEGERS.indexOf("Integer"))
+                || simpleName(narrow).equals("Float");
         return (wide.contains(".") || !narrow.contains(".") || isKey)
                 && (simpleName(wide).equals(simpleName(narrow))
                         || (rank >= 0 && INTEGERS.indexOf(simpleName(wide)) > rank)
@@ -123,8 +127,18 @@ final class Comparison {
                 lacking.add(Advice.lacking(isChoice ? name : id + "." + name, other));
             } else if (Layout.isTable(before.get(name)) && Layout.isTable(after.get(name))) {
                 String field = id + "." + name;
-                compareField("convertKeys", field, before.get(name).get(1), after.get(name).get(1), true);
-                compareField("convert", field, before.get(name).get(2), after.get(name).get(2), false);
+                compareField(
+                        "convertKeys",
+                        field,
+                        before.get(name).get(1),
+                        after.get(name).get(1),
+                        true);
+                compareField(
+                        "convert",
+                        field,
+                        before.get(name).get(2),
+                        after.get(name).get(2),
+                        false);
             } else {
                 compareField("convert", isChoice ? name : id + "." + name, before.get(name), after.get(name), isKey);
             }
@@ -149,8 +163,9 @@ final class Comparison {
             String advice = from.isArray()
                     ? "Rename it, fill the new field from it, and drop it, in one migration"
                     : Advice.convert(method, field, stored.kindOf(from.asText()).equals("enum") ? "String" : old);
-            (narrows ? lacking : conflicts).add("the data has " + (method.equals("convert") ? "" : "the keys of ") + field
-                    + " as " + textOf(stored, from) + ", and this release as " + textOf(own, to) + ". " + advice);
+            (narrows ? lacking : conflicts)
+                    .add("the data has " + (method.equals("convert") ? "" : "the keys of ") + field + " as "
+                            + textOf(stored, from) + ", and this release as " + textOf(own, to) + ". " + advice);
         }
     }
 

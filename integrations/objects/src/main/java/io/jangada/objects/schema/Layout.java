@@ -8,6 +8,7 @@ import io.jangada.objects.json.BindingScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+
 /**
  * The classes of the state, of one event or of one command, as a {@link Description} writes them. A type is the id of a
  * class, the name of a simple type, or an array with a kind of container and its parts. Only copies are changed.
@@ -21,7 +22,8 @@ record Layout(ObjectNode json) {
     static final JsonNode ANY = TextNode.valueOf("");
 
     /** The layout of a class that neither the schema nor the release has. */
-    static final Layout NONE = new Layout(BindingScope.TREES.createObjectNode().set("classes", BindingScope.TREES.createObjectNode()));
+    static final Layout NONE =
+            new Layout(BindingScope.TREES.createObjectNode().set("classes", BindingScope.TREES.createObjectNode()));
 
     Layout copy() {
         return new Layout(json.deepCopy());
@@ -88,7 +90,8 @@ record Layout(ObjectNode json) {
                 option.set(1, map(members.path(option.get(0).asText()), option.get(1), action));
             }
             value.fields()
-                    .forEachRemaining(field -> field.setValue(map(members.path(field.getKey()), field.getValue(), action)));
+                    .forEachRemaining(
+                            field -> field.setValue(map(members.path(field.getKey()), field.getValue(), action)));
             return action.apply(type.asText(), value);
         }
         return value;

@@ -1,7 +1,7 @@
 package io.jangada.objects.schema;
 
-import java.util.stream.Collectors;
-import java.util.LinkedHashMap;
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.Bindings;
@@ -14,14 +14,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
+
 /** The classes and migrations of one release, and their {@link Fit} to each version of the data. Thread-safe. */
 public final class Release {
     private record Known(byte[] row, Fit fit) {}
@@ -73,7 +75,8 @@ public final class Release {
         });
         all.forEach(each -> descriptions.put(new Layout(each.json).key(), each));
         Map<String, Schema.Run> runs = new LinkedHashMap<>();
-        migrations.forEach((name, steps) -> runs.put(name, new Schema.Run(steps.stream().map(Step::title).toList(), "")));
+        migrations.forEach((name, steps) ->
+                runs.put(name, new Schema.Run(steps.stream().map(Step::title).toList(), "")));
         this.schema = Schema.of(all.stream().map(each -> new Layout(each.json)).toList(), runs);
         this.ofEmpty = new Fit(schema.forData(Set.of(), Layout::withoutDefaults), false, this);
     }
@@ -91,7 +94,9 @@ public final class Release {
     }
 
     List<Step> stepsOf(List<String> names) {
-        return names.stream().flatMap(name -> migrations.getOrDefault(name, List.of()).stream()).toList();
+        return names.stream()
+                .flatMap(name -> migrations.getOrDefault(name, List.of()).stream())
+                .toList();
     }
 
     /** Returns the fit, or null if the data has no schema and has not passed {@link #check}. */
@@ -128,10 +133,9 @@ public final class Release {
      * @throws UnstorableException with all problems
      */
     Fit check(ObjectVersion version, long maxStateBytes, boolean readsAll, Consumer<TableSet.Change> changes) {
-        boolean hasSchema = Schema.rowIn(version.data()).length > 0 || version.data().tables().isEmpty();
-        Fit fit = hasSchema
-                ? requireNonNull(fitOf(version.data()))
-                : new Fit(derived(version, Map.of()), false, this);
+        boolean hasSchema = Schema.rowIn(version.data()).length > 0
+                || version.data().tables().isEmpty();
+        Fit fit = hasSchema ? requireNonNull(fitOf(version.data())) : new Fit(derived(version, Map.of()), false, this);
         requireNone(fit.problems);
         try {
             Rewrite rewrite = new Rewrite(this, fit, version, maxStateBytes);

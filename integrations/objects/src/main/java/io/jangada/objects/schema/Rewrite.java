@@ -1,5 +1,7 @@
 package io.jangada.objects.schema;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Advice;
@@ -34,14 +36,16 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
+
 /**
  * Passes one version of the data through the pending migrations, and then through the classes of the release. So each
  * value is readable afterwards, and has all its fields. It holds one row at a time. Not thread-safe.
  */
 final class Rewrite {
     /** The operations for the values of one layout or table, and its name afterwards, or null if it is dropped. */
-    private record Plan(List<UnaryOperator<JsonNode>> operations, @Nullable String name) {
+    private record Plan(
+            List<UnaryOperator<JsonNode>> operations,
+            @Nullable String name) {
         JsonNode apply(JsonNode value) {
             JsonNode result = value;
             for (UnaryOperator<JsonNode> operation : operations) {
@@ -100,9 +104,12 @@ final class Rewrite {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Step step = steps.get(i);
             Step inverse = step.inverse();
-            if (step.kind() == Step.Kind.DROP || (step.kind() == Step.Kind.RENAME && dropped.remove(inverse.subject()))) {
+            if (step.kind() == Step.Kind.DROP
+                    || (step.kind() == Step.Kind.RENAME && dropped.remove(inverse.subject()))) {
                 dropped.add(step.subject());
-            } else if (!found.contains(step) && !dropped.contains(step.owner()) && layouts.stream().noneMatch(inverse::concerns)) {
+            } else if (!found.contains(step)
+                    && !dropped.contains(step.owner())
+                    && layouts.stream().noneMatch(inverse::concerns)) {
                 throw new UnstorableException("a step names " + step.subject() + ", which does not exist. Correct it");
             }
             layouts.replaceAll(inverse::after);
@@ -114,7 +121,11 @@ final class Rewrite {
     static void forEachMessage(ObjectVersion version, BiConsumer<String, byte[]> action) {
         Stream.of(version.events(), version.aside())
                 .forEach(events -> events.rows().values().forEach(event -> action.accept(Layout.EVENT, event)));
-        version.data().table(TimerRows.BY_NAME).rows().values().forEach(row -> action.accept(Layout.COMMAND, TimerRows.jsonOf(row)));
+        version.data()
+                .table(TimerRows.BY_NAME)
+                .rows()
+                .values()
+                .forEach(row -> action.accept(Layout.COMMAND, TimerRows.jsonOf(row)));
     }
 
     /** Checks the parts that can change although the schema fits: constructors of keys, and registered classes. */
@@ -137,14 +148,18 @@ final class Rewrite {
         forEachMessage(version, (kind, json) -> {
             String key = kind + " " + Binding.OfChoice.nameIn(json);
             // A leader of 0.7.0 schedules commands without adding them to the schema.
-            if (release.schema.layouts().containsKey(key) ? readsAll || !fit.stored.layouts().containsKey(key) : !hasRun) {
+            if (release.schema.layouts().containsKey(key)
+                    ? readsAll || !fit.stored.layouts().containsKey(key)
+                    : !hasRun) {
                 byte[] unused = ofMessage(kind, json);
             }
         });
     }
 
     private String keyAdvice(Binding.OfTable table) {
-        String state = requireNonNull(release.schema.layouts().get(Layout.STATE)).type().asText();
+        String state = requireNonNull(release.schema.layouts().get(Layout.STATE))
+                .type()
+                .asText();
         return Advice.convert("convertKeys", state + "." + table.name, "OLD_KEY");
     }
 
@@ -178,9 +193,11 @@ final class Rewrite {
         parts.add(ofEvents(version.aside()));
         RowMap timers = data.table(TimerRows.BY_NAME);
         parts.add(changesOf(timers, this::ofTimer));
-        parts.add(changesOf(timers, (name, row) -> planOf(Layout.COMMAND, TimerRows.jsonOf(row)).name == null
-                ? TimerRows.cancel(data, name).get(1)
-                : null));
+        parts.add(changesOf(
+                timers,
+                (name, row) -> planOf(Layout.COMMAND, TimerRows.jsonOf(row)).name == null
+                        ? TimerRows.cancel(data, name).get(1)
+                        : null));
         return new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -246,7 +263,8 @@ final class Rewrite {
 
     private Object read(Binding binding, JsonNode value, Defaults defaults, String path) {
         // After a rollback, the data has fields that only the schema knows.
-        BindingScope.Use use = steps.isEmpty() && Schema.rowIn(data).length > 0 ? BindingScope.Use.RESULT : BindingScope.Use.MIGRATION;
+        BindingScope.Use use =
+                steps.isEmpty() && Schema.rowIn(data).length > 0 ? BindingScope.Use.RESULT : BindingScope.Use.MIGRATION;
         Object result = new BindingScope(use, defaults).readPart(binding, value, path);
         if (result == null) {
             throw new UnstorableException(path + ": a table cannot hold null. Return a value from each function");
@@ -259,7 +277,8 @@ final class Rewrite {
         int limit = use == BindingScope.Use.ROW ? BindingScope.MAX_ROW_BYTES : BindingScope.MAX_MESSAGE_BYTES;
         byte[] bytes = new BindingScope(use).write(binding, value, path, limit);
         if (!steps.isEmpty()) {
-            Object unused = new BindingScope(BindingScope.Use.CHECK).readPart(binding, BindingScope.parse(bytes, 0), path);
+            Object unused =
+                    new BindingScope(BindingScope.Use.CHECK).readPart(binding, BindingScope.parse(bytes, 0), path);
         }
         return bytes;
     }
@@ -268,8 +287,12 @@ final class Rewrite {
         Bindings.OfState state = release.classes.state();
         JsonNode json = plan(requireNonNull(layouts.get(Layout.STATE)), "").apply(BindingScope.parse(stored, 0));
         Object value = read(state.root(), json, fit.ofState(), "the state");
-        ObjectNode root = (ObjectNode) BindingScope.parse(written(state.root(), value, BindingScope.Use.ROW, "the state"), 0);
-        List<String> added = state.tables().stream().map(table -> table.name).filter(name -> !json.has(name)).toList();
+        ObjectNode root =
+                (ObjectNode) BindingScope.parse(written(state.root(), value, BindingScope.Use.ROW, "the state"), 0);
+        List<String> added = state.tables().stream()
+                .map(table -> table.name)
+                .filter(name -> !json.has(name))
+                .toList();
         addsTable = !added.isEmpty();
         return new TableSet.Change(TableSet.ROOT, "", SchemaOffer.bytesOf(root.remove(added)));
     }
@@ -307,14 +330,17 @@ final class Rewrite {
                 String newKey = keepsKeys ? key : keyOf(target, pair.get(1), used, path);
                 byte[] bytes = written(target.rows, rowOf(target, pair.get(2), path), BindingScope.Use.ROW, path);
                 growth += RowMap.costOf(newKey, bytes);
-                return keepsKeys && Arrays.equals(bytes, row) ? null : new TableSet.Change("." + target.name, newKey, bytes);
+                return keepsKeys && Arrays.equals(bytes, row)
+                        ? null
+                        : new TableSet.Change("." + target.name, newKey, bytes);
             }));
         }
     }
 
     private static JsonNode migrated(Plan plan, JsonNode key, byte[] row, String path) {
         try {
-            return plan.apply(BindingScope.TREES.createArrayNode().add("Table").add(key).add(BindingScope.parse(row, 0)));
+            return plan.apply(
+                    BindingScope.TREES.createArrayNode().add("Table").add(key).add(BindingScope.parse(row, 0)));
         } catch (UnstorableException e) {
             throw e.in(path + " ");
         }
@@ -324,7 +350,9 @@ final class Rewrite {
         try {
             return read(table.rows, json, fit.ofState(), path);
         } catch (UnstorableException e) {
-            String state = requireNonNull(release.schema.layouts().get(Layout.STATE)).type().asText();
+            String state = requireNonNull(release.schema.layouts().get(Layout.STATE))
+                    .type()
+                    .asText();
             throw json.isPojo() ? e : e.orAdvise(Advice.convert(state + "." + table.name, json));
         }
     }
@@ -362,7 +390,8 @@ final class Rewrite {
         }
         JsonNode json = plan.apply(BindingScope.parse(stored, 0));
         Object value = read(classes, json, isEvent ? fit.ofEvent(json) : fit.ofCommand(json), "the " + kind + " ");
-        return written(classes, value, isEvent ? BindingScope.Use.RESULT : BindingScope.Use.COMMAND, "the " + kind + " ");
+        return written(
+                classes, value, isEvent ? BindingScope.Use.RESULT : BindingScope.Use.COMMAND, "the " + kind + " ");
     }
 
     private Iterator<TableSet.Change> ofEvents(RowMap events) {

@@ -1,5 +1,7 @@
 package io.jangada.objects.schema;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.BindingScope;
@@ -14,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * The layouts and the migrations of the data or of one release. Immutable.
  *
@@ -69,7 +71,8 @@ record Schema(Map<String, Layout> layouts, Map<String, Run> migrations, Set<Stri
         json.path("migrations").fields().forEachRemaining(each -> {
             List<String> steps = new ArrayList<>();
             each.getValue().path("steps").forEach(step -> steps.add(step.asText()));
-            schema.migrations.put(each.getKey(), new Run(steps, each.getValue().path("backup").asText()));
+            schema.migrations.put(
+                    each.getKey(), new Run(steps, each.getValue().path("backup").asText()));
         });
         json.path("known").forEach(checksum -> schema.known.add(checksum.asText()));
         return schema;
@@ -78,8 +81,10 @@ record Schema(Map<String, Layout> layouts, Map<String, Run> migrations, Set<Stri
     ObjectNode json() {
         ObjectNode json = BindingScope.TREES.createObjectNode();
         ObjectNode runs = json.putObject("migrations");
-        migrations.forEach((name, run) -> run.steps.forEach(runs.putObject(name).put("backup", run.backup).putArray("steps")::add));
-        json.putArray("layouts").addAll(layouts.values().stream().map(Layout::json).toList());
+        migrations.forEach((name, run) ->
+                run.steps.forEach(runs.putObject(name).put("backup", run.backup).putArray("steps")::add));
+        json.putArray("layouts")
+                .addAll(layouts.values().stream().map(Layout::json).toList());
         known.forEach(json.putArray("known")::add);
         return json;
     }

@@ -1,5 +1,7 @@
 package io.jangada.objects.schema;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.jangada.api.Leadership;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
@@ -8,6 +10,8 @@ import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NodeFailedException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.api.internal.FolderBackups;
+import io.jangada.api.internal.MemberReports;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -35,9 +39,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.jangada.api.internal.MemberReports;
-import io.jangada.api.internal.FolderBackups;
 
 /**
  * Decides when a member serves, and takes the steps that let it: it checks the data, stores additions, runs migrations
@@ -160,7 +161,11 @@ public final class SchemaKeeper {
     /** Returns whether the leader may run commands on this data, and deliver its events. */
     public boolean isSettled(TableSet data) {
         Fit fit = release.fitOf(data);
-        return fit != null && fit.isStored() && phase == Phase.CHECKED && problemOf(data) == null && !StagedChanges.existIn(data);
+        return fit != null
+                && fit.isStored()
+                && phase == Phase.CHECKED
+                && problemOf(data) == null
+                && !StagedChanges.existIn(data);
     }
 
     /** Returns whether this release can read this data. */
@@ -194,9 +199,14 @@ public final class SchemaKeeper {
      */
     public CompletableFuture<?> whenReadable(boolean waits, Duration timeLimit) {
         CompletableFuture<TableSet> result = new CompletableFuture<>();
-        surroundings.clock().after(timeLimit.toNanos(), () -> result.completeExceptionally(new ReadTimeoutException(
-                "This member serves after the leader has stored its schema or run its migrations, and that has not"
-                        + " happened in " + timeLimit.toMillis() + " ms. Upgrade the other members, and try again")));
+        surroundings
+                .clock()
+                .after(
+                        timeLimit.toNanos(),
+                        () -> result.completeExceptionally(new ReadTimeoutException(
+                                "This member serves after the leader has stored its schema or run its migrations, and that has not"
+                                        + " happened in " + timeLimit.toMillis()
+                                        + " ms. Upgrade the other members, and try again")));
         await(result, waits);
         return result;
     }
@@ -208,7 +218,10 @@ public final class SchemaKeeper {
      */
     public boolean isReadable(TableSet data, boolean needsQuorum) {
         Fit fit = release.fitOf(data);
-        return fit != null && (fit.isStored() || fit.equals(declined)) && (phase == Phase.CHECKED || !needsQuorum) && problemOf(data) == null;
+        return fit != null
+                && (fit.isStored() || fit.equals(declined))
+                && (phase == Phase.CHECKED || !needsQuorum)
+                && problemOf(data) == null;
     }
 
     private void await(CompletableFuture<TableSet> result, boolean waits) {
@@ -252,9 +265,8 @@ public final class SchemaKeeper {
         if (problem != null && !problem.equals(logged.getAndSet(problem))) {
             LOG.error("This member only votes and stores entries. {}", problem);
         }
-        boolean hasWork = activeLead() != null
-                ? !isSettled(data)
-                : phase != Phase.CHECKED || (problem == null && !serves(data));
+        boolean hasWork =
+                activeLead() != null ? !isSettled(data) : phase != Phase.CHECKED || (problem == null && !serves(data));
         if ((isAwaited || hasWork) && busy.compareAndSet(false, true)) {
             CompletableFuture.supplyAsync(this::step, surroundings.threads())
                     .thenCompose(step -> step)
@@ -296,7 +308,8 @@ public final class SchemaKeeper {
         } else if (current != null && StagedChanges.existIn(data)) {
             return current.writer.discard(version).thenApply(done -> true);
         } else if (problemOf(data) != null || (fit != null && !fit.serves())) {
-            return ((MemberReports) node).collectReports(SURVEY)
+            return ((MemberReports) node)
+                    .collectReports(SURVEY)
                     .thenComposeAsync(reports -> act(standingsOf(reports)), surroundings.threads());
         } else if (fit == null) {
             return CompletableFuture.completedFuture(check(version));
@@ -342,17 +355,21 @@ public final class SchemaKeeper {
 
     /** Makes this member refuse the data after a failure that a repetition would have too. */
     private CompletableFuture<Boolean> failing(TableSet data, Supplier<CompletableFuture<?>> work) {
-        return CompletableFuture.completedFuture(data).thenCompose(any -> work.get()).handle((done, why) -> {
-            Throwable cause = why == null ? null : why.getCause();
-            if (cause instanceof UnstorableException || cause instanceof CommandTooLargeException) {
-                fail(data, Release.messageFor(List.of(String.valueOf(cause.getMessage()))), cause.getCause());
-            } else if (cause instanceof Error error) {
-                throw error;
-            } else if (cause != null && activeLead() != null) {
-                LOG.warn("Cannot change the schema yet. Commands wait, and the leader tries again: {}", cause.toString());
-            }
-            return why == null;
-        });
+        return CompletableFuture.completedFuture(data)
+                .thenCompose(any -> work.get())
+                .handle((done, why) -> {
+                    Throwable cause = why == null ? null : why.getCause();
+                    if (cause instanceof UnstorableException || cause instanceof CommandTooLargeException) {
+                        fail(data, Release.messageFor(List.of(String.valueOf(cause.getMessage()))), cause.getCause());
+                    } else if (cause instanceof Error error) {
+                        throw error;
+                    } else if (cause != null && activeLead() != null) {
+                        LOG.warn(
+                                "Cannot change the schema yet. Commands wait, and the leader tries again: {}",
+                                cause.toString());
+                    }
+                    return why == null;
+                });
     }
 
     /** Asks the leader to replace the schema. The keeper does not wait, because this member can become the leader. */
@@ -414,7 +431,8 @@ public final class SchemaKeeper {
                 .filter(each -> members.isVoter(each.getKey()) && !isWitness(each.getKey()))
                 .filter(each -> own != Standing.SERVES && each.getValue() != own && each.getValue() != Standing.REFUSES)
                 .min(Map.Entry.comparingByValue())
-                .map(successor -> node.transferLeadership(successor.getKey(), TRANSFER).thenApply(id -> false))
+                .map(successor ->
+                        node.transferLeadership(successor.getKey(), TRANSFER).thenApply(id -> false))
                 .orElse(CompletableFuture.completedFuture(false));
     }
 
@@ -427,7 +445,8 @@ public final class SchemaKeeper {
         Iterator<TableSet.Change> changes = rewrite.changes();
         String backup;
         try {
-            backup = backups.backUpBeforeReplacing() + " on member " + node.status().raft().self();
+            backup = backups.backUpBeforeReplacing() + " on member "
+                    + node.status().raft().self();
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -37,7 +37,8 @@ final class SchemaOffer {
 
     /** Commands may have run since the offer, so it only adds the fields and tables that the state lacks. */
     static List<TableSet.Change> changes(byte[] offer, TableSet data) {
-        List<TableSet.Change> changes = new ArrayList<>(List.of(Schema.read(offer).asChange()));
+        List<TableSet.Change> changes =
+                new ArrayList<>(List.of(Schema.read(offer).asChange()));
         byte[] root = requireNonNull(data.table(TableSet.ROOT).rows().get(""));
         ObjectNode state = (ObjectNode) BindingScope.parse(root, 0);
         for (JsonNode row : BindingScope.parse(offer, 0).path("rows")) {

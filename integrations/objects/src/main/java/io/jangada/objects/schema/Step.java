@@ -1,6 +1,7 @@
 package io.jangada.objects.schema;
 
-import java.util.Locale;
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -12,11 +13,12 @@ import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.Description;
 import io.jangada.objects.json.UnstorableException;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
+
 /**
  * One step of a migration. It changes a layout and the JSON of that layout alike.
  *
@@ -75,7 +77,10 @@ public record Step(
     String problemWith(Layout layout) {
         boolean isField = layout.kindOf(owner()).equals("class");
         ObjectNode members = layout.members(owner());
-        if (kind == Kind.RENAME && (isField ? members.has(name) : layout.classes().has(subject) && layout.classes().has(name))) {
+        if (kind == Kind.RENAME
+                && (isField
+                        ? members.has(name)
+                        : layout.classes().has(subject) && layout.classes().has(name))) {
             return "the data also has " + name + ". Rename or drop that first";
         } else if (kind == Kind.FILL && members.has(member())) {
             return "the data has this field. Convert it, or drop it first";
@@ -98,7 +103,8 @@ public record Step(
         ObjectNode fields = view.members(view.type().asText());
         return misreads.test(type, view.type())
                 || Layout.namesIn(fields).stream()
-                        .anyMatch(each -> misreads.test(stored.members(type.asText()).path(each), fields.get(each)));
+                        .anyMatch(each ->
+                                misreads.test(stored.members(type.asText()).path(each), fields.get(each)));
     }
 
     private int positionInTable() {
@@ -138,7 +144,9 @@ public record Step(
 
     /** Returns one value of a class after this step. */
     JsonNode apply(Layout before, String id, JsonNode value) {
-        if (kind == Kind.RENAME && value instanceof ArrayNode option && option.path(0).asText().equals(subject)) {
+        if (kind == Kind.RENAME
+                && value instanceof ArrayNode option
+                && option.path(0).asText().equals(subject)) {
             option.set(0, TextNode.valueOf(name));
         } else if (kind == Kind.RENAME && value.isTextual() && subject.equals(id + "." + value.asText())) {
             return TextNode.valueOf(name);

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 /**
  * The classes of one release, with their source, and the conversion between their objects and values of the model.
  *
- * <p>Each class, field and enum value has an id that no rename changes. In the model, a number is a BigDecimal, an
- * enum value is its id, and an object is a map from the ids of its fields, with the id of its class under "".
+ * <p>Each class, field and enum value has an id that no rename changes. In the model, a number is a BigDecimal, an enum
+ * value is its id, and an object is a map from the ids of its fields, with the id of its class under "".
  */
 public final class DrawnRelease {
     static final List<String> SCALARS = List.of("int", "long", "double", "String", "BigDecimal");
@@ -134,7 +134,8 @@ public final class DrawnRelease {
                 map.put(draw(type.parts.get(0), field, random, reach), draw(type.parts.get(1), field, random, reach));
             }
         } else if (kind(type.id) == Kind.ENUM || kind(type.id) == Kind.SEALED) {
-            List<String> options = kind(type.id) == Kind.ENUM ? List.copyOf(members(type.id).keySet()) : all(Kind.SUBTYPE);
+            List<String> options =
+                    kind(type.id) == Kind.ENUM ? List.copyOf(members(type.id).keySet()) : all(Kind.SUBTYPE);
             String option = options.get(random.below(reach == 2 ? options.size() : 2));
             return kind(type.id) == Kind.ENUM ? option : draw(Type.of(option), field, random, reach);
         } else {
@@ -164,31 +165,39 @@ public final class DrawnRelease {
         Stream<String> members = members(id).keySet().stream();
         Function<String, String> declaration = field -> source(type(id, field), false) + " " + name(field);
         String record = "record " + name(id) + "(";
-        return "public static " + switch (kind(id)) {
-            case ENUM -> members.map(this::name).sorted().collect(joining(", ", "enum " + name(id) + " {", "}"));
-            case SEALED -> "sealed interface Figure {}";
-            case RECORD, EVENT -> members.map(declaration).collect(joining(", ", record, ") {}"));
-            case SUBTYPE -> members.map(declaration).collect(joining(", ", record, ") implements Figure {}"));
-            case COMMAND -> members.map(declaration).collect(joining(", ", record, ") implements Scripted {}"));
-            case CLASS ->
-                members.map(field -> declaration.apply(field) + " = "
-                                + (declared.contains(field)
-                                        ? "UUID.randomUUID().toString()"
-                                        : literal(type(id, field), initial(id, field))))
-                        .collect(joining(";\n", "class " + name(id) + " {\n", ";" + setter(id) + "}"));
-        };
+        return "public static "
+                + switch (kind(id)) {
+                    case ENUM ->
+                        members.map(this::name).sorted().collect(joining(", ", "enum " + name(id) + " {", "}"));
+                    case SEALED -> "sealed interface Figure {}";
+                    case RECORD, EVENT -> members.map(declaration).collect(joining(", ", record, ") {}"));
+                    case SUBTYPE -> members.map(declaration).collect(joining(", ", record, ") implements Figure {}"));
+                    case COMMAND -> members.map(declaration).collect(joining(", ", record, ") implements Scripted {}"));
+                    case CLASS ->
+                        members.map(field -> declaration.apply(field) + " = "
+                                        + (declared.contains(field)
+                                                ? "UUID.randomUUID().toString()"
+                                                : literal(type(id, field), initial(id, field))))
+                                .collect(joining(";\n", "class " + name(id) + " {\n", ";" + setter(id) + "}"));
+                };
     }
 
     private String setter(String id) {
         Set<String> all = members(id).keySet();
-        return all.stream().map(field -> source(type(id, field), false) + " " + name(field)).collect(joining(", ", name(id) + " with(", ") {"))
-                + all.stream().map(field -> "this." + name(field) + " = " + name(field) + ";").collect(joining())
+        return all.stream()
+                        .map(field -> source(type(id, field), false) + " " + name(field))
+                        .collect(joining(", ", name(id) + " with(", ") {"))
+                + all.stream()
+                        .map(field -> "this." + name(field) + " = " + name(field) + ";")
+                        .collect(joining())
                 + "return this; }";
     }
 
     String source(Type type, boolean boxed) {
         if (type.parts.isEmpty()) {
-            return boxed && SCALARS.contains(type.id) ? box(type, BigDecimal.ONE).getClass().getName() : name(type.id);
+            return boxed && SCALARS.contains(type.id)
+                    ? box(type, BigDecimal.ONE).getClass().getName()
+                    : name(type.id);
         }
         return type.parts.stream().map(part -> source(part, true)).collect(joining(", ", type.id + "<", ">"));
     }
@@ -261,7 +270,9 @@ public final class DrawnRelease {
         } else if (object instanceof Map<?, ?> rows) {
             rows.forEach((key, row) -> map.put(read(key), read(row)));
         } else {
-            String id = ids.computeIfAbsent(object.getClass(), any -> idOf(shapes.keySet(), object.getClass().getSimpleName()));
+            String id = ids.computeIfAbsent(
+                    object.getClass(),
+                    any -> idOf(shapes.keySet(), object.getClass().getSimpleName()));
             map.put("", id);
             members(id).keySet().forEach(field -> map.put(field, read(get(object, field))));
         }
@@ -292,7 +303,8 @@ public final class DrawnRelease {
                     .findAny()
                     .orElseThrow();
         } else if (value instanceof List<?> items) {
-            return new ArrayList<>(items.stream().map(item -> build(type.parts.get(0), item)).toList());
+            return new ArrayList<>(
+                    items.stream().map(item -> build(type.parts.get(0), item)).toList());
         } else if (!type.parts.isEmpty()) {
             Map<Object, Object> map = new LinkedHashMap<>();
             asMap(value).forEach((key, row) -> map.put(build(type.parts.get(0), key), build(type.parts.get(1), row)));

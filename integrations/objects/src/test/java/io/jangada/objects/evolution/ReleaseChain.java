@@ -182,7 +182,8 @@ final class ReleaseChain extends ClassLoader {
     /** Applies an action to a random field or enum value that meets the condition, if there is one. */
     private void withSlot(Change change, Predicate<Slot> condition, Consumer<Slot> action) {
         List<Slot> slots = new ArrayList<>();
-        release.shapes.forEach((owner, shape) -> shape.members().forEach((id, type) -> slots.add(new Slot(owner, id, type))));
+        release.shapes.forEach(
+                (owner, shape) -> shape.members().forEach((id, type) -> slots.add(new Slot(owner, id, type))));
         slots.removeIf(slot -> !slot.id.startsWith("f") || touched.contains(slot.id) || !condition.test(slot));
         if (!slots.isEmpty()) {
             Slot slot = random.pick(slots);
@@ -200,25 +201,39 @@ final class ReleaseChain extends ClassLoader {
         Predicate<Slot> isNumber = isScalar.and(slot -> !slot.type.id().equals("String"));
         Predicate<Slot> isFirst = slot -> releases.get(0).members(slot.owner).containsKey(slot.id);
         switch (change) {
-            case ADD_FIELD -> withSlot(change, inClass, slot -> add(slot.owner, random.chance(0.6) ? scalar() : nested(slot.owner)));
+            case ADD_FIELD ->
+                withSlot(change, inClass, slot -> add(slot.owner, random.chance(0.6) ? scalar() : nested(slot.owner)));
             case ADD_VARYING_FIELD ->
                 withSlot(change, inClass, slot -> release.declared.add(add(slot.owner, Type.of("String"))));
             case ADD_COMPONENT ->
-                withSlot(change, isScalar.and(inClass.or(inKey).negate()), slot -> release.declared.add(add(slot.owner, scalar())));
+                withSlot(
+                        change,
+                        isScalar.and(inClass.or(inKey).negate()),
+                        slot -> release.declared.add(add(slot.owner, scalar())));
             case ADD_TABLE -> withSlot(change, inClass, slot -> add("State", table()));
-            case ADD_ENUM_VALUE -> withSlot(change, slot -> slot.owner.equals("Color"), slot -> add("Color", slot.type));
+            case ADD_ENUM_VALUE ->
+                withSlot(change, slot -> slot.owner.equals("Color"), slot -> add("Color", slot.type));
             case ADD_SUBTYPE -> withSlot(change, inClass, slot -> define("Sub" + ++lastId, Kind.SUBTYPE, scalar()));
             case CHANGE_INITIALIZER ->
                 withSlot(change, isFirst.negate(), slot -> release.initializers.put(slot.id, release.number));
             case WIDEN -> withSlot(change, slot -> slot.type.id().equals("int") || hasKeys(slot, "int"), this::widen);
             case RENAME -> withSlot(change, slot -> true, this::rename);
             case RENAME_CLASS -> withSlot(change, this::hasStoredName, this::renameClass);
-            case SWAP -> withSlot(change, slot -> true, slot -> withSlot(change, other -> other.owner.equals(slot.owner), other -> swap(slot, other)));
+            case SWAP ->
+                withSlot(
+                        change,
+                        slot -> true,
+                        slot -> withSlot(change, other -> other.owner.equals(slot.owner), other -> swap(slot, other)));
             case CONVERT ->
-                withSlot(change, isNumber.or(inKey.negate().and(isScalar.or(slot -> slot.type.id().equals("Color")))), this::convert);
+                withSlot(
+                        change,
+                        isNumber.or(inKey.negate()
+                                .and(isScalar.or(slot -> slot.type.id().equals("Color")))),
+                        this::convert);
             case CONVERT_TABLE -> withSlot(change, slot -> slot.type.id().equals("Table"), this::convertTable);
             case FILL -> withSlot(change, isScalar, this::fill);
-            case DROP -> withSlot(change, inKey.negate().and(isScalar.or(isFirst.negate().and(inClass))), this::drop);
+            case DROP ->
+                withSlot(change, inKey.negate().and(isScalar.or(isFirst.negate().and(inClass))), this::drop);
             case DROP_MESSAGES ->
                 withSlot(change, slot -> hasStoredName(slot) && isMessage(slot.owner), this::dropMessages);
         }
@@ -241,12 +256,21 @@ final class ReleaseChain extends ClassLoader {
     }
 
     private void step(String owner, boolean isNeeded, Consumer<Migration> declaration) {
-        release.steps.add(new Step(owner, isNeeded && !isMessage(owner), (m, check) -> declaration.accept(m), object -> {}, ""));
+        release.steps.add(
+                new Step(owner, isNeeded && !isMessage(owner), (m, check) -> declaration.accept(m), object -> {}, ""));
     }
 
     private void widen(Slot slot) {
         Type wide = Type.of(slot.owner.equals("Key") || random.chance(0.5) ? "long" : "double");
-        release.members(slot.owner).put(slot.id, hasKeys(slot, "int") ? Type.of("Table", "long", slot.type.parts().get(1).id()) : wide);
+        release.members(slot.owner)
+                .put(
+                        slot.id,
+                        hasKeys(slot, "int")
+                                ? Type.of(
+                                        "Table",
+                                        "long",
+                                        slot.type.parts().get(1).id())
+                                : wide);
     }
 
     private void rename(Slot slot) {
@@ -271,7 +295,9 @@ final class ReleaseChain extends ClassLoader {
         String second = release.name(other.id);
         release.names.put(one.id, second);
         release.names.put(other.id, first);
-        step(one.owner, false, m -> m.rename(owner + first, "spare").rename(owner + second, first).rename(owner + "spare", second));
+        step(one.owner, false, m -> m.rename(owner + first, "spare")
+                .rename(owner + second, first)
+                .rename(owner + "spare", second));
     }
 
     private void drop(Slot slot) {
@@ -319,8 +345,11 @@ final class ReleaseChain extends ClassLoader {
         release.steps.add(new Step(
                 slot.owner,
                 !to.equals(slot.type) && !isWidening && !isMessage(slot.owner),
-                (m, check) -> m.convert(subject, inputClass(slot.type), old ->
-                        DrawnRelease.box(to, converted(enumIds.getOrDefault(check.apply(old), old), slot.id, to))),
+                (m, check) -> m.convert(
+                        subject,
+                        inputClass(slot.type),
+                        old -> DrawnRelease.box(
+                                to, converted(enumIds.getOrDefault(check.apply(old), old), slot.id, to))),
                 object -> object.computeIfPresent(slot.id, (id, old) -> converted(old, slot.id, to)),
                 ""));
     }
@@ -348,7 +377,9 @@ final class ReleaseChain extends ClassLoader {
         };
         Consumer<Map<Object, Object>> effect = state -> state.computeIfPresent(slot.id, (id, old) -> {
             Map<Object, Object> rows = new LinkedHashMap<>();
-            asMap(old).forEach((key, row) -> rows.put(ofKeys ? inModel.apply(key) : key, ofKeys ? row : inModel.apply(row)));
+            asMap(old)
+                    .forEach((key, row) ->
+                            rows.put(ofKeys ? inModel.apply(key) : key, ofKeys ? row : inModel.apply(row)));
             return rows;
         });
         release.steps.add(new Step(slot.owner, false, declaration, effect, ""));
@@ -363,8 +394,10 @@ final class ReleaseChain extends ClassLoader {
         release.steps.add(new Step(
                 slot.owner,
                 release.kind(slot.owner) != Kind.CLASS && !isMessage(slot.owner),
-                (m, check) -> m.fill(subject, load("Old" + id), old ->
-                        DrawnRelease.box(to, converted(check.apply(current.get(old, slot.id)), id, to))),
+                (m, check) -> m.fill(
+                        subject,
+                        load("Old" + id),
+                        old -> DrawnRelease.box(to, converted(check.apply(current.get(old, slot.id)), id, to))),
                 object -> object.put(id, converted(at(object, slot.id), id, to)),
                 slot.id));
         if (!slot.owner.equals("Key") && random.chance(0.5)) {
@@ -394,13 +427,15 @@ final class ReleaseChain extends ClassLoader {
         StringWriter errors = new StringWriter();
         String path = locationOf(Table.class) + File.pathSeparator + locationOf(ReleaseChain.class);
         List<String> options = List.of("-proc:none", "-classpath", path);
-        assertThat(JAVAC.getTask(errors, output, null, options, null, List.of(unit)).call())
+        assertThat(JAVAC.getTask(errors, output, null, options, null, List.of(unit))
+                        .call())
                 .as("%s", errors)
                 .isTrue();
     }
 
     private static File locationOf(Class<?> type) {
-        return new File(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
+        return new File(URI.create(
+                type.getProtectionDomain().getCodeSource().getLocation().toString()));
     }
 
     private Class<?> load(String name) {

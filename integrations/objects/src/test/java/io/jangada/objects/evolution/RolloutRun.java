@@ -116,7 +116,9 @@ final class RolloutRun {
                 .toList());
         migrationsWithoutBackup = first.migrations;
         model = new ValueModel(releases, first, random.fork("values"));
-        ids = IntStream.rangeClosed(1, random.pick(List.of(1, 3, 3, 3, 5))).mapToObj(NodeId::of).toList();
+        ids = IntStream.rangeClosed(1, random.pick(List.of(1, 3, 3, 3, 5)))
+                .mapToObj(NodeId::of)
+                .toList();
         isQuiet = random.chance(0.25);
         base = new Build(first, Flaw.NONE);
     }
@@ -263,9 +265,11 @@ final class RolloutRun {
         deploy(base);
         calm();
         BooleanSupplier isRefused = () -> members.stream().anyMatch(member -> !member.refusal.isEmpty());
-        retry("a command or a refusal", () -> isRefused.getAsBoolean()
-                ? CompletableFuture.completedFuture(0L)
-                : random.pick(members).probe());
+        retry(
+                "a command or a refusal",
+                () -> isRefused.getAsBoolean()
+                        ? CompletableFuture.completedFuture(0L)
+                        : random.pick(members).probe());
         if (isRefused.getAsBoolean()) {
             note("rollback too late", next.number);
             base = new Build(next, Flaw.NONE);
@@ -281,7 +285,10 @@ final class RolloutRun {
         requireService(List.copyOf(members));
         haveRun.add(base.release);
         Set<String> dropped = new HashSet<>(model.latest().names.keySet());
-        model.latest().shapes.values().forEach(shape -> dropped.removeAll(shape.members().keySet()));
+        model.latest()
+                .shapes
+                .values()
+                .forEach(shape -> dropped.removeAll(shape.members().keySet()));
         for (NodeId id : ids) {
             retry("a snapshot", () -> current(id).replica.node().takeSnapshot());
             SnapshotFiles files = current(id).disk.snapshots();
@@ -321,7 +328,8 @@ final class RolloutRun {
 
     private Member leader() {
         return members.stream()
-                .filter(member -> member.process.isAlive() && member.replica.node().status().raft().leads())
+                .filter(member -> member.process.isAlive()
+                        && member.replica.node().status().raft().leads())
                 .findFirst()
                 .orElse(members.get(0));
     }
@@ -401,7 +409,8 @@ final class RolloutRun {
     private <T> T retry(String goal, Supplier<CompletableFuture<T>> call) {
         String failure = "";
         for (long end = time.now() + PATIENCE; time.now() < end; runUntil(() -> false, SECOND / 4)) {
-            await("the starts", () -> members.stream().allMatch(member -> member.isStarted || !member.refusal.isEmpty()));
+            await("the starts", () -> members.stream()
+                    .allMatch(member -> member.isStarted || !member.refusal.isEmpty()));
             CompletableFuture<T> result = call.get();
             if (runUntil(result::isDone, 3 * SECOND) && !result.isCompletedExceptionally()) {
                 return result.join();
@@ -412,7 +421,9 @@ final class RolloutRun {
     }
 
     private void await(String goal, BooleanSupplier condition) {
-        assertThat(runUntil(condition, PATIENCE)).as("progress without faults: %s", goal).isTrue();
+        assertThat(runUntil(condition, PATIENCE))
+                .as("progress without faults: %s", goal)
+                .isTrue();
     }
 
     private boolean runUntil(BooleanSupplier condition, long nanos) {
@@ -461,7 +472,8 @@ final class RolloutRun {
 
         private RaftNode<SessionReply<byte[]>> startNode(StateMachine<SessionReply<byte[]>> stateMachine) {
             OutcomeMachine machine = (OutcomeMachine) stateMachine;
-            BooleanSupplier isStaged = () -> StagedChanges.existIn(machine.version().data());
+            BooleanSupplier isStaged =
+                    () -> StagedChanges.existIn(machine.version().data());
             machine.onRestore(() -> {
                 if (isStaged.getAsBoolean()) {
                     note(isStarted ? "staged rows in a received snapshot" : "staged rows in the own snapshot", id);
@@ -484,16 +496,23 @@ final class RolloutRun {
         private Replicated.Builder<Object> builder() {
             DrawnRelease release = build.release;
             Replicated.Builder<Object> builder = Replicated.<Object>transactional(() -> release.create("State"))
-                    .commands(ValueModel.Edit.class, release.javaClass(release.all(Kind.COMMAND).get(0)))
-                    .onEvent(release.javaClass(release.all(Kind.EVENT).get(0)), (number, event) -> model.sawEvent(serving(), event))
+                    .commands(
+                            ValueModel.Edit.class,
+                            release.javaClass(release.all(Kind.COMMAND).get(0)))
+                    .onEvent(
+                            release.javaClass(release.all(Kind.EVENT).get(0)),
+                            (number, event) -> model.sawEvent(serving(), event))
                     .deliverEventsWhile(() -> delivers)
-                    .options(options -> options.withAttemptTimeout(Duration.ofSeconds(1)).withDeadline(Duration.ofSeconds(4)));
+                    .options(options ->
+                            options.withAttemptTimeout(Duration.ofSeconds(1)).withDeadline(Duration.ofSeconds(4)));
             if (random.chance(0.15)) {
                 builder.onChange(state -> model.sawState(serving(), state));
             }
             release.shapes.forEach((owner, shape) -> shape.members().forEach((field, type) -> {
                 if (release.declared.contains(field) && build.flaw != Flaw.NO_DEFAULT) {
-                    builder.added(release.name(owner) + "." + release.name(field), release.build(type, release.initial(owner, field)));
+                    builder.added(
+                            release.name(owner) + "." + release.name(field),
+                            release.build(type, release.initial(owner, field)));
                 }
             }));
             for (DrawnRelease each : releases.subList(0, release.number + 1)) {
@@ -576,7 +595,8 @@ final class RolloutRun {
             return call.exceptionallyCompose(why -> {
                 boolean isExcused = model.usesNewValues
                         && members.stream().anyMatch(each -> each.build.release.number < model.latest().number)
-                        && (why instanceof CommandRejectedException || why.getCause() instanceof CommandRejectedException);
+                        && (why instanceof CommandRejectedException
+                                || why.getCause() instanceof CommandRejectedException);
                 model.seen.add(isExcused ? "rejected unknown value" : "failed call");
                 return isExcused ? CompletableFuture.completedFuture(instead) : CompletableFuture.failedFuture(why);
             });

@@ -136,7 +136,8 @@ final class ValueModel {
     private Stored compare(String what, Object actual, Stored stored, DrawnRelease reader) {
         try {
             Stored expected = upgraded(stored, reader);
-            String difference = difference(actual, expected.release.equals(reader) ? expected.value : shaped(expected.value, reader));
+            String difference = difference(
+                    actual, expected.release.equals(reader) ? expected.value : shaped(expected.value, reader));
             require(difference.isEmpty(), "release " + reader.number + " sees in " + what + difference);
             seen.add(what + (stored.release.migrations < reader.migrations ? " after a migration" : ""));
             return expected;
@@ -147,7 +148,9 @@ final class ValueModel {
     }
 
     private static String difference(Object actual, Object expected) {
-        if (actual instanceof Map<?, ?> one && expected instanceof Map<?, ?> other && one.keySet().equals(other.keySet())) {
+        if (actual instanceof Map<?, ?> one
+                && expected instanceof Map<?, ?> other
+                && one.keySet().equals(other.keySet())) {
             return one.keySet().stream()
                     .filter(key -> !Objects.equals(one.get(key), other.get(key)))
                     .map(key -> " " + key + difference(at(one, key), at(other, key)))
@@ -243,7 +246,8 @@ final class ValueModel {
             }
             if (timer == 0 && random.chance(0.3)) {
                 Object due = message(Kind.COMMAND, token, timers);
-                context.schedule("t" + token, context.now().plusMillis(random.below(8_000)), (DrawnRelease.Scripted) due);
+                context.schedule(
+                        "t" + token, context.now().plusMillis(random.below(8_000)), (DrawnRelease.Scripted) due);
             }
             return token;
         }

@@ -108,10 +108,20 @@ final class MovingGroupTest {
                 act(members.get(random.nextInt(3)), members.get(random.nextInt(3)), random);
             }
             members.forEach(member -> member.applyTo(log.size()));
-            assertThat(members.stream().map(each -> Arrays.toString(MovingMachine.bytesOf(each.target.version()))).distinct())
+            assertThat(members.stream()
+                            .map(each -> Arrays.toString(MovingMachine.bytesOf(each.target.version())))
+                            .distinct())
                     .as("seed %d", seed)
                     .hasSize(1);
-            assertThat(members.get(0).target.version().data().table(".boxes").rows().values().iterator().next())
+            assertThat(members.get(0)
+                            .target
+                            .version()
+                            .data()
+                            .table(".boxes")
+                            .rows()
+                            .values()
+                            .iterator()
+                            .next())
                     .as("seed %d", seed)
                     .asString()
                     .isEqualTo(OldEntries.box(commands));

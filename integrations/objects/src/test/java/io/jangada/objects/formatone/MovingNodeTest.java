@@ -26,9 +26,12 @@ final class MovingNodeTest {
 
     private void writeOldLog(String... steps) throws IOException {
         RaftNode<SessionReply<byte[]>> node = rig.start(rig.node(1, new OldLog().sessions));
-        try (Session<byte[]> session = Session.open(node, SessionOptions.DEFAULT).join()) {
+        try (Session<byte[]> session =
+                Session.open(node, SessionOptions.DEFAULT).join()) {
             session.submit(("1S" + OldEntries.SCHEMA).getBytes(UTF_8)).join();
-            Stream.of(steps).forEach(step -> session.submit(OldEntries.command(step).getBytes(UTF_8)).join());
+            Stream.of(steps)
+                    .forEach(step -> session.submit(OldEntries.command(step).getBytes(UTF_8))
+                            .join());
         }
         rig.stopAll();
     }
@@ -50,6 +53,8 @@ final class MovingNodeTest {
 
         assertThat(boxes.join()).isEqualTo(1);
         rig.stopAll();
-        assertThat(start().read(shelf -> shelf.steps + " " + shelf.boxes.keySet()).join()).isEqualTo("3 [a, b]");
+        assertThat(start().read(shelf -> shelf.steps + " " + shelf.boxes.keySet())
+                        .join())
+                .isEqualTo("3 [a, b]");
     }
 }

@@ -54,8 +54,10 @@ final class ScanInSmallHeapTest {
             System.out.println(
                     library.execute(new Scan()).handle((done, why) -> why).join());
             System.out.println(sixteen(library, state -> List.copyOf(state.books.values())));
-            System.out.println("fitting: " + sixteen(library, state -> firstBooks(state).size()));
-            System.out.println("paged: " + library.read(ScanInSmallHeapTest::lines).join());
+            System.out.println(
+                    "fitting: " + sixteen(library, state -> firstBooks(state).size()));
+            System.out.println(
+                    "paged: " + library.read(ScanInSmallHeapTest::lines).join());
         }
         CountDownLatch whole = new CountDownLatch(1);
         CountDownLatch rows = new CountDownLatch(110);
@@ -69,7 +71,8 @@ final class ScanInSmallHeapTest {
                 .start()) {
             rows.await();
             whole.await();
-            System.out.println("listeners: " + library.read(state -> state.books.size()).join());
+            System.out.println(
+                    "listeners: " + library.read(state -> state.books.size()).join());
         }
     }
 

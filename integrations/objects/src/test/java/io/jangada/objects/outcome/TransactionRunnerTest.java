@@ -242,8 +242,7 @@ final class TransactionRunnerTest {
 
     private boolean isFirstAnnounced(String letter) {
         PendingWork first = requireNonNull(PendingWork.requestAfter(machine.version(), 0));
-        return first.id.equals(machine.version().head.running())
-                && new String(first.request(), UTF_8).endsWith(letter);
+        return first.id.equals(machine.version().head.running()) && new String(first.request(), UTF_8).endsWith(letter);
     }
 
     private final class Term implements Leadership<SessionReply<byte[]>> {

@@ -173,8 +173,8 @@ final class LoadRun {
                 .isLessThan(endNanos));
         threads.runUntil(() -> false, pauseNanos + DELAY_NANOS);
 
-        Map<Integer, Integer> effects = retry(
-                () -> leader().replica.read(ReadLevel.LINEARIZABLE, store -> new TreeMap<>(store.effects)));
+        Map<Integer, Integer> effects =
+                retry(() -> leader().replica.read(ReadLevel.LINEARIZABLE, store -> new TreeMap<>(store.effects)));
         assertThat(effects.keySet()).containsAll(harmless).noneMatch(rejected::contains);
         assertThat(effects.values()).containsOnly(1);
         assertThat(jvmEndNanos)

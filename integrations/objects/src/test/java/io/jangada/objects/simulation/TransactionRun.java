@@ -129,7 +129,9 @@ final class TransactionRun {
         await("the first election", () -> leader().isPresent());
         // A release that has never run on the data must not lack a field.
         retry("the schema", () -> members.get(0).read(ReadLevel.LINEARIZABLE, false));
-        List.copyOf(members).stream().filter(any -> random.chance(0.4)).forEach(each -> restart(each, each.folder, true));
+        List.copyOf(members).stream()
+                .filter(any -> random.chance(0.4))
+                .forEach(each -> restart(each, each.folder, true));
         members.forEach(each -> retry("the time", () -> each.replica.node().groupTime()));
         // Sessions keep the order after the leader has learned the releases of all members.
         threads.runUntil(() -> false, SECOND);

@@ -1,5 +1,12 @@
 package io.jangada.objects.transactional;
 
+import static io.jangada.objects.transactional.ObjectGroup.failureOf;
+import static io.jangada.rig.Outcomes.until;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import io.jangada.core.config.Limits;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
@@ -20,12 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.jangada.objects.transactional.ObjectGroup.failureOf;
-import static io.jangada.rig.Outcomes.until;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** A migration on real members. */
 @Timeout(180)
@@ -113,12 +114,15 @@ final class MigrationTest {
         group.member(1).read(site -> 0).join();
         assertThatThrownBy(() -> group.start(1, two(false))).hasMessageContaining("Remind.other");
 
-        CompletableFuture<List<Two.User>> waiting = group.start(1, two(true)).read(site -> List.copyOf(site.users.values()));
+        CompletableFuture<List<Two.User>> waiting =
+                group.start(1, two(true)).read(site -> List.copyOf(site.users.values()));
         assertThat(old.read(site -> site.users.size()).join()).isEqualTo(USERS);
         assertThat(waiting).isNotDone();
 
         Replicated<Two.Site> second = group.start(2, two(true));
-        assertThat(waiting.join()).hasSize(USERS).isEqualTo(second.read(site -> List.copyOf(site.users.values())).join());
+        assertThat(waiting.join())
+                .hasSize(USERS)
+                .isEqualTo(second.read(site -> List.copyOf(site.users.values())).join());
         assertThat(waiting.join().stream().map(Two.User::id).distinct()).hasSize(USERS);
         assertThat(failureOf(old.read(site -> 0))).hasMessageContaining("\"privacy\"");
         second.node().backup(folder.resolve("after"));
@@ -129,7 +133,8 @@ final class MigrationTest {
         assertThat(second.execute(new Two.Remind("")).join()).isTrue();
         group.assertEqualReplicas();
 
-        String refusal = requireNonNull(catchThrowable(() -> group.start(0, one())).getMessage());
+        String refusal =
+                requireNonNull(catchThrowable(() -> group.start(0, one())).getMessage());
         Path backup = Path.of(refusal.replaceFirst("(?s).*before it: (.*) on member.*", "$1"));
         assertThat(ObjectSchema.of(two(true)).assertOpens(backup).users).hasSize(USERS);
         try (ObjectGroup earlier = new ObjectGroup(1)) {

@@ -12,9 +12,9 @@ import io.jangada.objects.Query;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.ReplicatedClient;
 import io.jangada.objects.Table;
+import io.jangada.ports.FreePorts;
 import io.jangada.remote.RemoteClient;
 import io.jangada.session.ResultCodec;
-import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,7 +110,9 @@ final class RemoteRequestsTest {
                     .isInstanceOf(CommandRejectedException.class);
         }
         assertThat(failure(client.propose(bytes("1")))).isInstanceOf(CommandRejectedException.class);
-        assertThat(client.read(bytes("1C[\"Count\",{}]")).join()).asString(UTF_8).startsWith("1X");
+        assertThat(client.read(bytes("1C[\"Count\",{}]")).join())
+                .asString(UTF_8)
+                .startsWith("1X");
         assertThat(client.propose(bytes("1C[\"Add\",{}]")).join()).isEqualTo(bytes("1R 1"));
         assertThat(client.propose(bytes("1T[\"Add\",{}]")).join()).isEqualTo(bytes("1R 2"));
         assertThat(client.read(bytes("1Q[\"Count\",{}]")).join()).isEqualTo(bytes("1R 2"));

@@ -1,12 +1,10 @@
 package io.jangada.objects.transactional;
 
-import java.util.function.Supplier;
-import org.junit.jupiter.api.BeforeEach;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.jangada.objects.transactional.ObjectGroup.failureOf;
 import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.core.config.Limits;
@@ -22,7 +20,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -277,7 +277,6 @@ final class RollbackTest {
                 .containsExactly("phone", 10L, "ana", 3L);
         assertThat(shop.stock).isEqualTo(Map.of("tea", new Two.Stock(-1, "top")));
         assertThat(shop.settings).isEqualTo(Map.of("currency", "EUR", "theme", "dark"));
-
     }
 
     @Test
@@ -319,19 +318,21 @@ final class RollbackTest {
         newer.execute(new Two.Pay(5)).join();
         newer.execute(new Two.Pay(9)).join();
 
-        Replicated<One.Shop> older =
-                group.start(0, announcing.get());
+        Replicated<One.Shop> older = group.start(0, announcing.get());
         older.execute(new Announce("open")).join();
         until(() -> ids.size() == 1 && older.pendingEvents(9).join().size() == 3);
         assertThat(older.dropEvent(older.pendingEvents(9).join().get(1).id()).join())
                 .isTrue();
         older.node().takeSnapshot().join();
 
-        Replicated<Two.Shop> again =
-                group.start(0, Replicated.transactional(Two.Shop::new).commands(Two.Remind.class).onEvent(Two.Paid.class, (id, event) -> {
-                    ids.add(id);
-                    paid.add(event);
-                }));
+        Replicated<Two.Shop> again = group.start(
+                0,
+                Replicated.transactional(Two.Shop::new)
+                        .commands(Two.Remind.class)
+                        .onEvent(Two.Paid.class, (id, event) -> {
+                            ids.add(id);
+                            paid.add(event);
+                        }));
         until(() -> again.pendingEvents(9).join().isEmpty());
         assertThat(paid).containsExactly(new Two.Paid(1), new Two.Paid(9));
         assertThat(ids).isSorted().doesNotHaveDuplicates();
@@ -361,12 +362,20 @@ final class RollbackTest {
     @Test
     void anotherSubtypeDoesNotReplaceAnObjectWithUnknownValues() throws IOException {
         try (ObjectGroup till = new ObjectGroup(1)) {
-            till.start(0, Replicated.transactional(Four.Till::new).commands(Four.Settle.class)).execute(new Four.Settle()).join();
-            till.start(0, Replicated.transactional(Five.Till::new).commands(Five.Begin.class).added("Open.voucher", "").added("Settled.voucher", ""))
+            till.start(0, Replicated.transactional(Four.Till::new).commands(Four.Settle.class))
+                    .execute(new Four.Settle())
+                    .join();
+            till.start(
+                            0,
+                            Replicated.transactional(Five.Till::new)
+                                    .commands(Five.Begin.class)
+                                    .added("Open.voucher", "")
+                                    .added("Settled.voucher", ""))
                     .execute(new Five.Begin())
                     .join();
 
-            Replicated<Four.Till> older = till.start(0, Replicated.transactional(Four.Till::new).commands(Four.Settle.class));
+            Replicated<Four.Till> older =
+                    till.start(0, Replicated.transactional(Four.Till::new).commands(Four.Settle.class));
             assertThat(failureOf(older.execute(new Four.Settle()))).hasMessageContaining("Open.voucher");
         }
     }

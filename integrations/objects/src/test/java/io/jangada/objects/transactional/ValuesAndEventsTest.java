@@ -153,14 +153,16 @@ final class ValuesAndEventsTest {
         AtomicInteger tests = new AtomicInteger();
         AtomicInteger testsAtFirstCall = new AtomicInteger();
         Set<String> words = new HashSet<>(List.of("zebra", "apple"));
-        group.start(0, builder()
-                        .deliverEventsWhile(() -> tests.incrementAndGet() > 1)
-                        .onEvent(String.class, (id, word) -> {
-                            events.add(Map.entry(id, word));
-                            if (testsAtFirstCall.compareAndSet(0, tests.get())) {
-                                throw new IOException("the mail server is unreachable");
-                            }
-                        }))
+        group.start(
+                        0,
+                        builder()
+                                .deliverEventsWhile(() -> tests.incrementAndGet() > 1)
+                                .onEvent(String.class, (id, word) -> {
+                                    events.add(Map.entry(id, word));
+                                    if (testsAtFirstCall.compareAndSet(0, tests.get())) {
+                                        throw new IOException("the mail server is unreachable");
+                                    }
+                                }))
                 .execute(new Emit(words))
                 .join();
 

@@ -79,12 +79,17 @@ final class DeprecatedModeTest {
     }
 
     private String runOld(String folders, String... steps) {
-        List<String> command = new ArrayList<>(List.of(ServerCommand.java(), ServerCommand.SHORT_RUN, "-cp", oldProgram));
+        List<String> command =
+                new ArrayList<>(List.of(ServerCommand.java(), ServerCommand.SHORT_RUN, "-cp", oldProgram));
         command.addAll(List.of(QueueProgram.class.getName(), String.join(",", addresses), folders));
         command.addAll(List.of(steps));
         ChildProcess.Finished run = ChildProcess.run(command, folder, "", LIMIT);
         assertThat(run.exitCode()).as(run.output()).isZero();
-        return run.output().lines().filter(line -> line.startsWith("content ")).findAny().orElseThrow();
+        return run.output()
+                .lines()
+                .filter(line -> line.startsWith("content "))
+                .findAny()
+                .orElseThrow();
     }
 
     private Replicated<Jobs> start(int number) throws IOException {

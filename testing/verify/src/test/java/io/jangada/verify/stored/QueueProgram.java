@@ -49,7 +49,8 @@ final class QueueProgram {
     }
 
     /** Completes a builder for one member. No listener accepts an event. */
-    static Replicated.Builder<Jobs> member(Replicated.Builder<Jobs> builder, List<String> addresses, int number, Path folder) {
+    static Replicated.Builder<Jobs> member(
+            Replicated.Builder<Jobs> builder, List<String> addresses, int number, Path folder) {
         return builder.commands(Note.class)
                 .onEvent(String.class, (id, event) -> {})
                 .deliverEventsWhile(() -> false)
@@ -74,20 +75,31 @@ final class QueueProgram {
         List<Replicated<Jobs>> members = new ArrayList<>();
         for (int number = 0; number < addresses.size(); number++) {
             Replicated.Builder<Jobs> builder = Replicated.transactional(() -> new Jobs(new LinkedHashMap<>()));
-            members.add(member(builder, addresses, number, Path.of(args[1].formatted(number))).start());
+            members.add(member(builder, addresses, number, Path.of(args[1].formatted(number)))
+                    .start());
         }
         members.forEach(QueueProgram::contentOf);
         for (String step : List.of(args).subList(2, args.length)) {
             if (step.startsWith("snapshot")) {
                 Replicated<Jobs> member = members.get(step.charAt(step.length() - 1) - '0');
-                member.node().readBarrier().thenCompose(index -> member.node().takeSnapshot()).join();
+                member.node()
+                        .readBarrier()
+                        .thenCompose(index -> member.node().takeSnapshot())
+                        .join();
             } else if (step.equals("stop")) {
                 members.remove(members.size() - 1).close();
             } else if (!step.equals("kill")) {
-                members.get(0).execute(new Note(step)).exceptionally(failure -> 0L).join();
+                members.get(0)
+                        .execute(new Note(step))
+                        .exceptionally(failure -> 0L)
+                        .join();
             }
         }
-        System.out.println(members.stream().map(QueueProgram::contentOf).distinct().toList().get(0));
+        System.out.println(members.stream()
+                .map(QueueProgram::contentOf)
+                .distinct()
+                .toList()
+                .get(0));
         if (List.of(args).contains("kill")) {
             Runtime.getRuntime().halt(0);
         }

@@ -68,7 +68,8 @@ final class ReopeningClient extends ReopeningSession<String> {
 
     private <T> CompletableFuture<T> delayed(T reply) {
         CompletableFuture<T> arrived = new CompletableFuture<>();
-        long delayNanos = chance.chance(0.3) ? chance.between(0, options.attemptTimeout().toNanos()) : 0;
+        long delayNanos =
+                chance.chance(0.3) ? chance.between(0, options.attemptTimeout().toNanos()) : 0;
         clock.after(delayNanos, () -> arrived.complete(reply));
         return arrived;
     }
