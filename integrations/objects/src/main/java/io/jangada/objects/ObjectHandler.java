@@ -18,7 +18,7 @@ record ObjectHandler<S>(ObjectMember<S> member, ObjectModel<S> model, ReplyWaite
             return CompletableFuture.failedFuture(
                     new CommandRejectedException("The bytes are no Command. Send it with a ReplicatedClient", null));
         }
-        return waiters.outcomeOf(member.node().proposeOwned(command, timeout), timeout);
+        return waiters.outcomeOf(member.node().propose(command, timeout), timeout);
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.jangada.objects;
 
+import io.jangada.api.RaftNode;
 import io.jangada.api.Observation;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.internal.FolderBackups;
-import io.jangada.api.spi.CommandIntake;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.CommandEffect;
@@ -46,7 +46,7 @@ final class ObjectMember<S> {
             SessionOptions options,
             TransactionRunner.Bounds bounds) {}
 
-    private final CommandIntake<SessionReply<byte[]>> node;
+    private final RaftNode<SessionReply<byte[]>> node;
     private final OutcomeMachine machine;
     private final Setup<S> setup;
     private final Surroundings surroundings;
@@ -68,7 +68,7 @@ final class ObjectMember<S> {
     private volatile @Nullable TransactionRunner runner;
 
     ObjectMember(
-            CommandIntake<SessionReply<byte[]>> node,
+            RaftNode<SessionReply<byte[]>> node,
             OutcomeMachine machine,
             Setup<S> setup,
             Surroundings surroundings,
@@ -193,7 +193,7 @@ final class ObjectMember<S> {
                 callbacks);
     }
 
-    CommandIntake<SessionReply<byte[]>> node() {
+    RaftNode<SessionReply<byte[]>> node() {
         return node;
     }
 

@@ -4,7 +4,6 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.FolderBackups;
-import io.jangada.api.spi.CommandIntake;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.session.SessionReply;
@@ -21,7 +20,7 @@ public final class SimulatedReplica<S> {
 
     public SimulatedReplica(
             Replicated.Builder<S> builder,
-            Function<StateMachine<SessionReply<byte[]>>, CommandIntake<SessionReply<byte[]>>> startNode,
+            Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
             Surroundings surroundings) {
         this(builder, startNode, surroundings, () -> Path.of("simulated"));
         start();
@@ -30,7 +29,7 @@ public final class SimulatedReplica<S> {
     /** Starts only the node, so that the caller can wait for its snapshot before it calls {@link #start}. */
     public SimulatedReplica(
             Replicated.Builder<S> builder,
-            Function<StateMachine<SessionReply<byte[]>>, CommandIntake<SessionReply<byte[]>>> startNode,
+            Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
             Surroundings surroundings,
             FolderBackups backups) {
         OutcomeMachine machine = new OutcomeMachine();

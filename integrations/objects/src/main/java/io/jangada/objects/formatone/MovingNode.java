@@ -157,11 +157,15 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
 
     /** Holds a request, because release 0.7.0 could not apply it. */
     @Override
-    public CompletableFuture<SessionReply<byte[]>> proposeOwned(byte[] command, Duration timeout) {
-        CommandIntake<SessionReply<byte[]>> intake = (CommandIntake<SessionReply<byte[]>>) node();
+    public CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
         return machine.moved.isDone()
-                ? intake.proposeOwned(command, timeout)
-                : afterMove(timeout, () -> intake.proposeOwned(command, timeout));
+                ? node().propose(command, timeout)
+                : afterMove(timeout, () -> node().propose(command, timeout));
+    }
+
+    @Override
+    public CompletableFuture<SessionReply<byte[]>> proposeOwned(byte[] command, Duration timeout) {
+        return propose(command, timeout);
     }
 
     @Override
