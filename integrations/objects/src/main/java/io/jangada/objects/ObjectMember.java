@@ -1,7 +1,7 @@
 package io.jangada.objects;
 
-import io.jangada.api.RaftNode;
 import io.jangada.api.Observation;
+import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.internal.FolderBackups;
 import io.jangada.objects.json.Binding;
