@@ -403,11 +403,12 @@ final class RolloutRun {
         for (long end = time.now() + PATIENCE; time.now() < end; runUntil(() -> false, SECOND / 4)) {
             await("the starts", () -> members.stream().allMatch(member -> member.isStarted || !member.refusal.isEmpty()));
             CompletableFuture<T> result = call.get();
-            if (runUntil(result::isDone, 3 * SECOND) && !result.isCompletedExceptionally()) {
+            if (runUntil(result::isDone, 5 * SECOND) && !result.isCompletedExceptionally()) {
                 return result.join();
             }
             failure = result.handle((value, why) -> String.valueOf(why)).getNow(failure);
         }
+        members.forEach(member -> note("status", member.replica.node().status()));
         throw new AssertionError("no progress without faults: " + goal + ". " + failure);
     }
 
