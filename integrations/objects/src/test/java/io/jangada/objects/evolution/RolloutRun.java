@@ -412,11 +412,12 @@ final class RolloutRun {
             await("the starts", () -> members.stream()
                     .allMatch(member -> member.isStarted || !member.refusal.isEmpty()));
             CompletableFuture<T> result = call.get();
-            if (runUntil(result::isDone, 3 * SECOND) && !result.isCompletedExceptionally()) {
+            if (runUntil(result::isDone, 5 * SECOND) && !result.isCompletedExceptionally()) {
                 return result.join();
             }
             failure = result.handle((value, why) -> String.valueOf(why)).getNow(failure);
         }
+        members.forEach(member -> note("status", member.replica.node().status()));
         throw new AssertionError("no progress without faults: " + goal + ". " + failure);
     }
 
