@@ -3,7 +3,6 @@ package io.jangada.objects;
 import io.jangada.api.Observation;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
-import io.jangada.api.internal.FolderBackups;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.CommandEffect;
@@ -72,13 +71,13 @@ final class ObjectMember<S> {
             OutcomeMachine machine,
             Setup<S> setup,
             Surroundings surroundings,
-            FolderBackups backups) {
+            SchemaKeeper.Services services) {
         this.node = node;
         this.machine = machine;
         this.setup = setup;
         this.surroundings = surroundings;
         this.keeper = new SchemaKeeper(
-                node, machine, setup.model.release, new Parts(), backups, surroundings, setup.bounds.stateBytes());
+                node, machine, setup.model.release, new Parts(), services, surroundings, setup.bounds.stateBytes());
         this.feeds = setup.changes.stream()
                 .map(listener -> new ChangeFeed(machine, listener, keeper::serves, surroundings))
                 .toList();

@@ -1,5 +1,12 @@
 package io.jangada.objects;
 
+import java.time.Duration;
+import io.jangada.core.model.NodeId;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.io.IOException;
+import io.jangada.objects.schema.SchemaKeeper;
+import io.jangada.node.LocalNode;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
@@ -18,6 +25,23 @@ public final class SimulatedReplica<S> {
     private final ObjectMember<S> member;
     private final Executor callbacks;
 
+    private record Services(LocalNode<?> node, FolderBackups backups) implements SchemaKeeper.Services {
+        @Override
+        public Path backUpBeforeReplacing() throws IOException {
+            return backups.backUpBeforeReplacing();
+        }
+
+        @Override
+        public void reportWith(Supplier<byte[]> source) {
+            node.reportWith(source);
+        }
+
+        @Override
+        public CompletableFuture<Map<NodeId, byte[]>> collectReports(Duration limit) {
+            return node.collectReports(limit);
+        }
+    }
+
     public SimulatedReplica(
             Replicated.Builder<S> builder,
             Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
@@ -33,7 +57,8 @@ public final class SimulatedReplica<S> {
             Surroundings surroundings,
             FolderBackups backups) {
         OutcomeMachine machine = new OutcomeMachine();
-        member = new ObjectMember<>(startNode.apply(machine), machine, builder.setup(), surroundings, backups);
+        LocalNode<SessionReply<byte[]>> node = (LocalNode<SessionReply<byte[]>>) startNode.apply(machine);
+        member = new ObjectMember<>(node, machine, builder.setup(), surroundings, new Services(node, backups));
         callbacks = surroundings.threads();
     }
 

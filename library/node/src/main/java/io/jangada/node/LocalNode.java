@@ -14,7 +14,6 @@ import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.GroupErrors;
-import io.jangada.api.internal.MemberReports;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;
@@ -76,7 +75,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-public final class LocalNode<R extends @Nullable Object> implements CommandIntake<R>, MemberReports {
+public final class LocalNode<R extends @Nullable Object> implements CommandIntake<R> {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
     /** The interfaces to the disk, the network and the clock. The node closes none of them. */
@@ -383,12 +382,12 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
                 Long.MAX_VALUE, writer::read, (future, turn) -> origins.get().request(origin, future, turn));
     }
 
-    @Override
+    /** Sets the source of the reports that other members collect. It runs on a callback thread, and must not block. */
     public void reportWith(Supplier<byte[]> source) {
         reportSource.set(source);
     }
 
-    @Override
+    /** Returns a report that each other member has made after this call. Omits those that are silent for the limit. */
     public CompletableFuture<Map<NodeId, byte[]>> collectReports(Duration limit) {
         long deadlineNanos = deadlineNanos(requirePositive(limit));
         RequestFuture<Map<NodeId, byte[]>> future = writer.operationFuture();

@@ -1,5 +1,6 @@
 package io.jangada.objects.formatone;
 
+import io.jangada.objects.schema.SchemaKeeper;
 import io.jangada.Jangada;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.Leadership;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * converts its committed state, and sends the result through the log.
  */
 public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
-        implements CommandIntake<SessionReply<byte[]>>, FolderBackups, MemberReports {
+        implements CommandIntake<SessionReply<byte[]>>, SchemaKeeper.Services {
     static final String CANNOT_MOVE = "Cannot move the data of Replicated.builder: ";
     static final String WAITS = "The data of Replicated.builder is not moved yet. Start all members with this release,"
             + " remove those that are lost, and check the log of the leader";

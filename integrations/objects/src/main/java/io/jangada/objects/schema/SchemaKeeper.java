@@ -74,13 +74,16 @@ public final class SchemaKeeper {
         void checked();
     }
 
+    /** The functions of the node outside its public API. */
+    public interface Services extends FolderBackups, MemberReports {}
+
     private record Lead(Leadership<?> term, StagedChanges writer) {}
 
     private final RaftNode<?> node;
     private final OutcomeMachine machine;
     private final Release release;
     private final Member member;
-    private final FolderBackups backups;
+    private final Services services;
     private final Surroundings surroundings;
     private final long maxStateBytes;
     private final AtomicBoolean busy = new AtomicBoolean();
@@ -114,17 +117,17 @@ public final class SchemaKeeper {
             OutcomeMachine machine,
             Release release,
             Member member,
-            FolderBackups backups,
+            Services services,
             Surroundings surroundings,
             long maxStateBytes) {
         this.node = node;
         this.machine = machine;
         this.release = release;
         this.member = member;
-        this.backups = backups;
+        this.services = services;
         this.surroundings = surroundings;
         this.maxStateBytes = maxStateBytes;
-        ((MemberReports) node).reportWith(() -> new byte[] {(byte) standing().ordinal()});
+        services.reportWith(() -> new byte[] {(byte) standing().ordinal()});
     }
 
     /**
@@ -308,7 +311,7 @@ public final class SchemaKeeper {
         } else if (current != null && StagedChanges.existIn(data)) {
             return current.writer.discard(version).thenApply(done -> true);
         } else if (problemOf(data) != null || (fit != null && !fit.serves())) {
-            return ((MemberReports) node)
+            return services
                     .collectReports(SURVEY)
                     .thenComposeAsync(reports -> act(standingsOf(reports)), surroundings.threads());
         } else if (fit == null) {
@@ -445,7 +448,7 @@ public final class SchemaKeeper {
         Iterator<TableSet.Change> changes = rewrite.changes();
         String backup;
         try {
-            backup = backups.backUpBeforeReplacing() + " on member "
+            backup = services.backUpBeforeReplacing() + " on member "
                     + node.status().raft().self();
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
