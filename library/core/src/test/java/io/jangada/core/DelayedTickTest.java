@@ -7,6 +7,8 @@ import static io.jangada.core.Core.ME;
 import static io.jangada.core.Core.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.Message;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Timing;
@@ -67,6 +69,33 @@ class DelayedTickTest {
         assertThat(delayedTickSendsHeartbeats()).isFalse();
 
         assertThat(delayedTickSendsHeartbeats()).isTrue();
+    }
+
+    /** The rounds of reads also replace heartbeats, but they repeat no entries. */
+    @Test
+    void frequentReadsDoNotHideALostAppend() {
+        core.step(new Event.Propose(List.of(new Proposal(1, COMMAND))));
+        core.sync();
+        core.receive(AppendResponse.matched(A, ME, 5, 5));
+
+        boolean repeated = false;
+        for (long read = 2; read < 500 && !repeated; read++) {
+            core.now += 10 * MS;
+            answerHeartbeats(core.read(read).messages());
+            List<Message> sent = core.tick().messages();
+            repeated = sent.stream().anyMatch(message -> message instanceof AppendRequest && message.to().equals(B));
+            answerHeartbeats(sent);
+        }
+
+        assertThat(repeated).isTrue();
+    }
+
+    private void answerHeartbeats(List<Message> sent) {
+        for (Message message : List.copyOf(sent)) {
+            if (message instanceof HeartbeatRequest request) {
+                core.receive(new HeartbeatResponse(request.to(), ME, 5, request.round(), request.to().equals(A) ? 5 : 4));
+            }
+        }
     }
 
     /** The heartbeats of hosts keep a leader, but their senders have promised nothing about votes. */

@@ -185,7 +185,9 @@ final class Leader extends ActiveRole {
             // Without a majority or a working disk, this leader can commit nothing for its clients (thesis §6.2).
             transitions.toFollower(NodeId.NONE);
         } else if (context.now() - heartbeatDeadlineNanos >= 0) {
+            // The rounds of reads also postpone this one, but only this one repeats lost appends.
             boolean hasNews = !reads.isEmpty()
+                    || replicator.awaitsSinceNanos(any -> true) < context.now() - intervalNanos
                     || !replicator.areAllUpToDate()
                     || changes.states().needsReports();
             long rest = hasNews ? 0 : rounds.restNanos(context.now());
