@@ -79,7 +79,8 @@ final class ObjectMember<S> {
         this.keeper = new SchemaKeeper(
                 node, machine, setup.model.release, new Parts(), services, surroundings, setup.bounds.stateBytes());
         this.feeds = setup.changes.stream()
-                .map(listener -> new ChangeFeed(machine, listener, keeper::serves, surroundings))
+                .map(listener ->
+                        new ChangeFeed(machine, listener, data -> keeper.isReadable(data, false), surroundings))
                 .toList();
         this.waiters = new ReplyWaiters(machine, surroundings);
         this.queries = new QueryQueue(
@@ -98,8 +99,9 @@ final class ObjectMember<S> {
      * @param isCurrent whether that is all data of the group
      */
     void start(boolean isCurrent) {
-        snapshotSchema = machine.version().data().table(TableSet.SCHEMA);
-        keeper.start(isCurrent);
+        keeper.start(isCurrent, !feeds.isEmpty());
+        snapshotSchema = machine.restoredSchema();
+        changed();
         machine.onChange(this::changed);
         feeds.forEach(ChangeFeed::start);
         Observation unused = node.whileLeading(term -> {

@@ -1,24 +1,24 @@
 package io.jangada.objects;
 
-import java.time.Duration;
-import io.jangada.core.model.NodeId;
-import java.util.Map;
-import java.util.function.Supplier;
-import java.io.IOException;
-import io.jangada.objects.schema.SchemaKeeper;
-import io.jangada.node.LocalNode;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.FolderBackups;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.LocalNode;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
+import io.jangada.objects.schema.SchemaKeeper;
 import io.jangada.session.SessionReply;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The calls of a transactional {@link Replicated}, on the node, the clock and the threads of a simulation. */
 public final class SimulatedReplica<S> {

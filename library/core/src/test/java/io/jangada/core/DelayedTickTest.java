@@ -7,8 +7,6 @@ import static io.jangada.core.Core.ME;
 import static io.jangada.core.Core.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.core.message.AppendRequest;
-import io.jangada.core.message.Message;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Timing;
@@ -16,9 +14,11 @@ import io.jangada.core.event.Effects;
 import io.jangada.core.event.Event;
 import io.jangada.core.event.Proposal;
 import io.jangada.core.event.Recovered;
+import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.Message;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.LogState;
@@ -83,7 +83,9 @@ class DelayedTickTest {
             core.now += 10 * MS;
             answerHeartbeats(core.read(read).messages());
             List<Message> sent = core.tick().messages();
-            repeated = sent.stream().anyMatch(message -> message instanceof AppendRequest && message.to().equals(B));
+            repeated = sent.stream()
+                    .anyMatch(message ->
+                            message instanceof AppendRequest && message.to().equals(B));
             answerHeartbeats(sent);
         }
 
@@ -93,7 +95,8 @@ class DelayedTickTest {
     private void answerHeartbeats(List<Message> sent) {
         for (Message message : List.copyOf(sent)) {
             if (message instanceof HeartbeatRequest request) {
-                core.receive(new HeartbeatResponse(request.to(), ME, 5, request.round(), request.to().equals(A) ? 5 : 4));
+                core.receive(new HeartbeatResponse(
+                        request.to(), ME, 5, request.round(), request.to().equals(A) ? 5 : 4));
             }
         }
     }

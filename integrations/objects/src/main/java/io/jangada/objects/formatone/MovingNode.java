@@ -1,6 +1,5 @@
 package io.jangada.objects.formatone;
 
-import io.jangada.objects.schema.SchemaKeeper;
 import io.jangada.Jangada;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.Leadership;
@@ -17,6 +16,7 @@ import io.jangada.api.spi.CommandIntake;
 import io.jangada.core.model.NodeId;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.Surroundings;
+import io.jangada.objects.schema.SchemaKeeper;
 import io.jangada.session.SessionReply;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -67,10 +67,10 @@ public final class Description {
                 onUnstorable.accept(e);
             }
             JsonNode earlier = target.replace("defaults", values);
-            for (Iterator<Map.Entry<String, JsonNode>> all = values.fields(); earlier != null && all.hasNext(); ) {
-                Map.Entry<String, JsonNode> field = all.next();
-                if (!field.getValue().equals(earlier.get(field.getKey()))) {
-                    all.remove();
+            for (Iterator<String> names = values.fieldNames(); earlier != null && names.hasNext(); ) {
+                String name = names.next();
+                if (!values.get(name).equals(earlier.get(name))) {
+                    names.remove();
                 }
             }
         });

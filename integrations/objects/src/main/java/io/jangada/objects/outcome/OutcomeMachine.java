@@ -75,8 +75,14 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     private final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(new Requests(), ResultCodec.BYTES);
     private volatile ObjectVersion version = ObjectVersion.EMPTY;
     private volatile TermStart termStart = new TermStart(0, 0);
+    private volatile RowMap restoredSchema = RowMap.EMPTY;
     private volatile long sessionBytes;
     private volatile boolean upgraded;
+
+    /** Returns the table with the schema in the latest restored snapshot. Thread-safe. */
+    public RowMap restoredSchema() {
+        return restoredSchema;
+    }
 
     /** Returns the latest version. Thread-safe. */
     public ObjectVersion version() {
@@ -313,6 +319,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         @Override
         public void restore(long index, long term, InputStream snapshot) throws IOException {
             version = ObjectVersion.readFrom(snapshot);
+            restoredSchema = version.data().table(TableSet.SCHEMA);
         }
     }
 }

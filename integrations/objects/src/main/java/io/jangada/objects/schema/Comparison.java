@@ -116,7 +116,8 @@ final class Comparison {
         List<String> added = new ArrayList<>(Layout.namesIn(after));
         added.removeIf(before::has);
         adds |= !added.isEmpty();
-        stored.defaults(id).fields().forEachRemaining(each -> setDefault(ownId, each.getKey(), each.getValue()));
+        Layout.namesIn(stored.defaults(id))
+                .forEach(name -> setDefault(ownId, name, stored.defaults(id).get(name)));
         for (String name : Layout.namesIn(before)) {
             if (!after.has(name)) {
                 String other = added.stream()

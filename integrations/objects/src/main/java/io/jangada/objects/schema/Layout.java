@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * The classes of the state, of one event or of one command, as a {@link Description} writes them. A type is the id of a
- * class, the name of a simple type, or an array with a kind of container and its parts. Only copies are changed.
+ * The classes of the state, of one event or of one command, as a {@link io.jangada.objects.json.Description} writes
+ * them. A type is the id of a class, the name of a simple type, or an array with a kind of container and its parts.
+ * Only copies are changed.
  */
 record Layout(ObjectNode json) {
     static final String STATE = "state";
@@ -89,9 +90,9 @@ record Layout(ObjectNode json) {
             if (value instanceof ArrayNode option && option.size() == 2) {
                 option.set(1, map(members.path(option.get(0).asText()), option.get(1), action));
             }
-            value.fields()
-                    .forEachRemaining(
-                            field -> field.setValue(map(members.path(field.getKey()), field.getValue(), action)));
+            for (String field : namesIn(value)) {
+                ((ObjectNode) value).set(field, map(members.path(field), value.get(field), action));
+            }
             return action.apply(type.asText(), value);
         }
         return value;
@@ -100,12 +101,12 @@ record Layout(ObjectNode json) {
     /** Adds the defaults to the objects of a stored value that lack a field. */
     JsonNode complete(JsonNode type, JsonNode value) {
         return map(type, value, (id, each) -> {
-            defaults(id).fields().forEachRemaining(field -> {
-                JsonNode member = members(id).path(field.getKey());
-                if (each instanceof ObjectNode object && !object.has(field.getKey()) && !isTable(member)) {
-                    object.set(field.getKey(), complete(member, field.getValue().deepCopy()));
+            for (String field : namesIn(defaults(id))) {
+                JsonNode member = members(id).path(field);
+                if (each instanceof ObjectNode object && !object.has(field) && !isTable(member)) {
+                    object.set(field, complete(member, defaults(id).get(field).deepCopy()));
                 }
-            });
+            }
             return each;
         });
     }
@@ -115,7 +116,8 @@ record Layout(ObjectNode json) {
         move(classes(), id, name);
         json.set("type", renamed(type(), id, name));
         for (String each : namesIn(classes())) {
-            members(each).fields().forEachRemaining(member -> member.setValue(renamed(member.getValue(), id, name)));
+            ObjectNode members = members(each);
+            namesIn(members).forEach(member -> members.set(member, renamed(members.get(member), id, name)));
             if (kindOf(each).equals("choice")) {
                 move(members(each), id, name);
             }

@@ -183,11 +183,12 @@ final class Rewrite {
         byte[] root = data.table(TableSet.ROOT).rows().get("");
         if (root != null) {
             parts.add(List.of(ofRoot(root)).iterator());
-            BindingScope.parse(root, 0).fields().forEachRemaining(field -> {
-                if (!data.table("." + field.getKey()).rows().isEmpty()) {
-                    addTable(field.getKey(), field.getValue().asText(), parts);
+            JsonNode fields = BindingScope.parse(root, 0);
+            for (String name : Layout.namesIn(fields)) {
+                if (!data.table("." + name).rows().isEmpty()) {
+                    addTable(name, fields.get(name).asText(), parts);
                 }
-            });
+            }
         }
         parts.add(ofEvents(version.events()));
         parts.add(ofEvents(version.aside()));

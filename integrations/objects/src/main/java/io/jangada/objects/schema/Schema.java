@@ -68,12 +68,12 @@ record Schema(Map<String, Layout> layouts, Map<String, Run> migrations, Set<Stri
         List<Layout> layouts = new ArrayList<>();
         json.path("layouts").forEach(layout -> layouts.add(new Layout((ObjectNode) layout)));
         Schema schema = new Schema(byKey(layouts), new LinkedHashMap<>(), new TreeSet<>());
-        json.path("migrations").fields().forEachRemaining(each -> {
+        for (String name : Layout.namesIn(json.path("migrations"))) {
+            JsonNode run = json.path("migrations").get(name);
             List<String> steps = new ArrayList<>();
-            each.getValue().path("steps").forEach(step -> steps.add(step.asText()));
-            schema.migrations.put(
-                    each.getKey(), new Run(steps, each.getValue().path("backup").asText()));
-        });
+            run.path("steps").forEach(step -> steps.add(step.asText()));
+            schema.migrations.put(name, new Run(steps, run.path("backup").asText()));
+        }
         json.path("known").forEach(checksum -> schema.known.add(checksum.asText()));
         return schema;
     }

@@ -70,7 +70,7 @@ public final class SchemaKeeper {
         /** Lets the leader run a request, and returns whether it has succeeded. */
         CompletableFuture<Boolean> submit(byte[] request);
 
-        /** Called when data without a schema has passed its check. */
+        /** Called when the data may have become readable without a change. */
         void checked();
     }
 
@@ -104,6 +104,7 @@ public final class SchemaKeeper {
     /** The fit whose additions the leader has not stored, because it runs 0.7.0 or the state is full. */
     private volatile @Nullable Fit declined;
 
+    private volatile boolean hasListeners;
     private volatile Phase phase = Phase.STARTING;
 
     private enum Phase {
@@ -134,9 +135,11 @@ public final class SchemaKeeper {
      * Checks the data that this member has, and begins its work.
      *
      * @param isCurrent false if the log or the group can have later data, which is then checked too
+     * @param hasListeners whether this member reads the data without queries
      * @throws UnstorableException if this release does not fit
      */
-    public void start(boolean isCurrent) {
+    public void start(boolean isCurrent, boolean hasListeners) {
+        this.hasListeners = hasListeners;
         ObjectVersion version = machine.version();
         Fit fit = release.check(version, maxStateBytes, false, change -> {});
         if (!fit.pending.isEmpty()) {
@@ -171,12 +174,6 @@ public final class SchemaKeeper {
                 && !StagedChanges.existIn(data);
     }
 
-    /** Returns whether this release can read this data. */
-    public boolean serves(TableSet data) {
-        Fit fit = release.fitOf(data);
-        return fit != null && fit.serves() && problemOf(data) == null;
-    }
-
     private @Nullable String problemOf(TableSet data) {
         Map.Entry<byte[], String> failed = failure;
         Fit fit = release.fitOf(data);
@@ -207,7 +204,8 @@ public final class SchemaKeeper {
                 .after(
                         timeLimit.toNanos(),
                         () -> result.completeExceptionally(new ReadTimeoutException(
-                                "This member serves after the leader has stored its schema or run its migrations, and that has not"
+                                "This member serves after the leader has stored its schema or run its migrations,"
+                                        + " and that has not"
                                         + " happened in " + timeLimit.toMillis()
                                         + " ms. Upgrade the other members, and try again")));
         await(result, waits);
@@ -268,8 +266,12 @@ public final class SchemaKeeper {
         if (problem != null && !problem.equals(logged.getAndSet(problem))) {
             LOG.error("This member only votes and stores entries. {}", problem);
         }
-        boolean hasWork =
-                activeLead() != null ? !isSettled(data) : phase != Phase.CHECKED || (problem == null && !serves(data));
+        Fit fit = release.fitOf(data);
+        boolean hasWork = activeLead() != null
+                ? !isSettled(data)
+                : phase != Phase.CHECKED
+                        || (problem == null
+                                && (fit == null || !fit.serves() || (hasListeners && !isReadable(data, true))));
         if ((isAwaited || hasWork) && busy.compareAndSet(false, true)) {
             CompletableFuture.supplyAsync(this::step, surroundings.threads())
                     .thenCompose(step -> step)
@@ -304,6 +306,7 @@ public final class SchemaKeeper {
         TableSet data = version.data();
         Fit fit = release.fitOf(data);
         if (phase != Phase.CHECKED && isWitness(node.status().raft().self())) {
+            hasListeners = false;
             phase = Phase.CHECKED;
             return CompletableFuture.completedFuture(true);
         } else if (phase != Phase.CHECKED) {
@@ -311,8 +314,7 @@ public final class SchemaKeeper {
         } else if (current != null && StagedChanges.existIn(data)) {
             return current.writer.discard(version).thenApply(done -> true);
         } else if (problemOf(data) != null || (fit != null && !fit.serves())) {
-            return services
-                    .collectReports(SURVEY)
+            return services.collectReports(SURVEY)
                     .thenComposeAsync(reports -> act(standingsOf(reports)), surroundings.threads());
         } else if (fit == null) {
             return CompletableFuture.completedFuture(check(version));
@@ -383,6 +385,7 @@ public final class SchemaKeeper {
             member.submit(request).whenComplete((accepted, why) -> {
                 declined = Boolean.FALSE.equals(accepted) ? fit : null;
                 offering.set(false);
+                member.checked();
                 recheck();
             });
         }
