@@ -34,7 +34,6 @@ public final class StagedChanges {
     private static final String MARK = "migrated";
 
     private final Leadership<SessionReply<byte[]>> leadership;
-    private final OutcomeMachine machine;
     private final Executor threads;
     private final Deque<TableSet.Change> unsent = new ArrayDeque<>();
     private BatchOutcome.Head head = BatchOutcome.Head.FIRST;
@@ -44,9 +43,8 @@ public final class StagedChanges {
     private long lastSequence;
 
     /** Creates the writer for one term. It runs one call at a time. */
-    public StagedChanges(Leadership<SessionReply<byte[]>> leadership, OutcomeMachine machine, Executor threads) {
+    public StagedChanges(Leadership<SessionReply<byte[]>> leadership, Executor threads) {
         this.leadership = leadership;
-        this.machine = machine;
         this.threads = threads;
     }
 

@@ -10,6 +10,7 @@ import io.jangada.objects.json.Description;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ObjectVersion;
 import io.jangada.objects.outcome.TableSet;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The classes and migrations of one release, and their {@link Fit} to each version of the data. Thread-safe. */
 public final class Release {
-    private record Known(byte[] row, Fit fit) {}
+    private record Known(ByteBuffer row, Fit fit) {}
 
     /** The bindings of all that is stored. */
     public record Classes(Bindings.OfState state, Binding.OfChoice events, Binding.OfChoice commands) {}
@@ -106,9 +107,10 @@ public final class Release {
             return data.tables().isEmpty() ? ofEmpty : adopted;
         }
         Known known = latest;
-        if (known == null || known.row != row) {
-            boolean isSame = known != null && Arrays.equals(known.row, row);
-            known = new Known(row, isSame ? requireNonNull(known).fit : new Fit(Schema.read(row), true, this));
+        if (known == null || known.row.array() != row) {
+            boolean isSame = known != null && Arrays.equals(known.row.array(), row);
+            known = new Known(
+                    ByteBuffer.wrap(row), isSame ? requireNonNull(known).fit : new Fit(Schema.read(row), true, this));
             latest = known;
         }
         return known.fit;

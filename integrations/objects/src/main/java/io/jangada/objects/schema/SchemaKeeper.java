@@ -1,6 +1,7 @@
 package io.jangada.objects.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.Leadership;
 import io.jangada.api.NodeStatus;
@@ -53,7 +54,7 @@ public final class SchemaKeeper {
     /** Starts the request with which a follower offers its schema. Remote clients cannot send this letter. */
     private static final String OFFER = "2L#";
 
-    /** The report of a member. The ordinals are sent. A leader that cannot serve prefers a successor with a low one. */
+    /** The report of a member. The names are sent. A leader that cannot serve prefers a successor with an early one. */
     private enum Standing {
         SERVES,
         WAITS,
@@ -128,7 +129,7 @@ public final class SchemaKeeper {
         this.services = services;
         this.surroundings = surroundings;
         this.maxStateBytes = maxStateBytes;
-        services.reportWith(() -> new byte[] {(byte) standing().ordinal()});
+        services.reportWith(() -> standing().name().getBytes(UTF_8));
     }
 
     /**
@@ -160,7 +161,7 @@ public final class SchemaKeeper {
         if (node.status().raft().currentMembership().members().size() > 1) {
             release.forgetCheck();
         }
-        lead = new Lead(term, new StagedChanges(term, machine, surroundings.threads()));
+        lead = new Lead(term, new StagedChanges(term, surroundings.threads()));
         wake();
     }
 
@@ -226,7 +227,7 @@ public final class SchemaKeeper {
     }
 
     private void await(CompletableFuture<TableSet> result, boolean waits) {
-        CompletableFuture<Boolean> next = change.get();
+        CompletableFuture<Boolean> next = requireNonNull(change.get());
         TableSet data = machine.version().data();
         String problem = problemOf(data);
         if (isReadable(data, true)) {
@@ -258,7 +259,7 @@ public final class SchemaKeeper {
 
     private void wake() {
         TableSet data = machine.version().data();
-        boolean isAwaited = change.get().getNumberOfDependents() > 0;
+        boolean isAwaited = requireNonNull(change.get()).getNumberOfDependents() > 0;
         if (isAwaited && isReadable(data, true)) {
             surroundings.threads().execute(this::recheck);
         }
@@ -333,8 +334,9 @@ public final class SchemaKeeper {
 
     private boolean checkFirst(ObjectVersion version) {
         if (!Arrays.equals(tried, Schema.rowIn(version.data())) && !check(version)) {
+            String problem = String.valueOf(problemOf(version.data()));
             // The start has missed the problem, because this member had not caught up.
-            machine.failNow(node, new NodeFailedException(String.valueOf(problemOf(version.data())), null));
+            machine.failNow(node, new NodeFailedException(problem, new IllegalStateException(problem)));
         }
         phase = Phase.CHECKED;
         member.checked();
@@ -408,7 +410,7 @@ public final class SchemaKeeper {
         node.progress().stream()
                 .filter(peer -> peer.unheardForNanos() < SURVEY.toNanos())
                 .forEach(peer -> all.put(peer.node(), Standing.SILENT));
-        reports.forEach((id, report) -> all.put(id, Standing.values()[report[0]]));
+        reports.forEach((id, report) -> all.put(id, Standing.valueOf(new String(report, UTF_8))));
         all.put(node.status().raft().self(), standing());
         return all;
     }
