@@ -10,7 +10,6 @@ import io.jangada.objects.json.Description;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ObjectVersion;
 import io.jangada.objects.outcome.TableSet;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -27,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The classes and migrations of one release, and their {@link Fit} to each version of the data. Thread-safe. */
 public final class Release {
-    private record Known(ByteBuffer row, Fit fit) {}
-
     /** The bindings of all that is stored. */
     public record Classes(Bindings.OfState state, Binding.OfChoice events, Binding.OfChoice commands) {}
 
@@ -37,7 +34,9 @@ public final class Release {
     private final Map<String, List<Step>> migrations;
     private final Map<String, Description> descriptions = new TreeMap<>();
     private final Fit ofEmpty;
-    private volatile @Nullable Known latest;
+
+    /** The latest stored schema, with its fit. */
+    private volatile Map.@Nullable Entry<byte[], Fit> latest;
 
     /** The fit to data without a schema, after all its rows were checked. */
     private volatile @Nullable Fit adopted;
@@ -106,14 +105,14 @@ public final class Release {
         if (row.length == 0) {
             return data.tables().isEmpty() ? ofEmpty : adopted;
         }
-        Known known = latest;
-        if (known == null || known.row.array() != row) {
-            boolean isSame = known != null && Arrays.equals(known.row.array(), row);
-            known = new Known(
-                    ByteBuffer.wrap(row), isSame ? requireNonNull(known).fit : new Fit(Schema.read(row), true, this));
+        Map.Entry<byte[], Fit> known = latest;
+        if (known == null || !Arrays.equals(known.getKey(), row)) {
+            known = Map.entry(row, new Fit(Schema.read(row), true, this));
             latest = known;
+        } else if (known.getKey() != row) {
+            latest = Map.entry(row, known.getValue()); // The next comparison then needs only the reference.
         }
-        return known.fit;
+        return known.getValue();
     }
 
     /** Returns the fit with the defaults for data that this release serves. */

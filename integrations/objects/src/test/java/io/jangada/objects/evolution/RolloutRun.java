@@ -155,7 +155,7 @@ final class RolloutRun {
             OutcomeMachine machine = new OutcomeMachine();
             VirtualProcess process = new VirtualProcess(time);
             var node = member.disk.start(process, config(member.id), machine);
-            var unused = node.whileLeading(term -> new StagedChanges(term, machine, process::run)
+            var unused = node.whileLeading(term -> new StagedChanges(term, process::run)
                     .write(machine.version(), List.of(new TableSet.Change(TableSet.SCHEMA, "", null))));
             machines.add(machine);
             nodes.add(node);
