@@ -133,11 +133,14 @@ final class ObjectModel<S> {
 
     /** Returns these classes for the data of format 1. */
     NewClasses forFormatOne() {
+        Fit fit = release.forReading(TableSet.EMPTY);
         return new NewClasses(
                 state,
                 initial,
                 commands,
                 events,
+                fit.ofState(),
+                fit::ofEvent,
                 release.dropped(),
                 table -> ((Table<?, ?>) table).rows,
                 ReplayContext::run);

@@ -43,8 +43,9 @@ final class FormatOneState {
                 : (ObjectNode) schema.resolve(schema.stateType, BindingScope.parse(json, 0));
         ObjectNode fields = all.objectNode().setAll(all);
         classes.state().tables().forEach(table -> fields.remove(table.name));
-        this.object =
-                json.length == 0 ? initial : requireNonNull(read(classes.state().root(), fields, name));
+        this.object = json.length == 0
+                ? initial
+                : requireNonNull(readOld(classes.state().root(), fields, name));
         this.checks = new ReplayChecks(classes, object);
         noteShared(classes.state().root(), object, schema.sharedIn(fields, ""), name);
         classes.state().tables().forEach(table -> fill(table, all.path(table.name)));
@@ -53,6 +54,10 @@ final class FormatOneState {
 
     static @Nullable Object read(Binding binding, JsonNode json, String path) {
         return new BindingScope(BindingScope.Use.ROW).readPart(binding, json, path);
+    }
+
+    private @Nullable Object readOld(Binding binding, JsonNode json, String path) {
+        return new BindingScope(BindingScope.Use.ROW, classes.stateDefaults()).readPart(binding, json, path);
     }
 
     static byte[] write(BindingScope scope, Binding binding, Object value, String path, int maxBytes) {
@@ -93,10 +98,11 @@ final class FormatOneState {
         }
         checks.watch(table, kind, isShared);
         for (int i = 1; i < items.size(); i += isMap ? 2 : 1) {
-            Object key = read(table.keysAsJson, isMap || isSet ? items.get(i) : LongNode.valueOf(i - 1L), path + "[]");
+            Object key =
+                    readOld(table.keysAsJson, isMap || isSet ? items.get(i) : LongNode.valueOf(i - 1L), path + "[]");
             String rowPath = path + "[" + key + "]";
             JsonNode json = isSet ? BooleanNode.TRUE : items.get(isMap ? i + 1 : i);
-            Object row = read(table.rows, json, rowPath);
+            Object row = readOld(table.rows, json, rowPath);
             if (key == null || row == null || rows.containsKey(key)) {
                 throw new UnstorableException(rowPath + ": a table cannot hold null or a repeated key. Remove it with"
                         + " a command under release 0.7.0");

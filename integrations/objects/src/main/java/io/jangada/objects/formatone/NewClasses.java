@@ -1,7 +1,9 @@
 package io.jangada.objects.formatone;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.outcome.TableRows;
 import java.time.Instant;
@@ -23,6 +25,8 @@ public record NewClasses(
         Supplier<?> initial,
         RequestBindings commands,
         Binding.OfChoice events,
+        Defaults stateDefaults,
+        Function<JsonNode, Defaults> eventDefaults,
         Set<String> discarded,
         Function<Object, TableRows> rowsOf,
         Call call) {

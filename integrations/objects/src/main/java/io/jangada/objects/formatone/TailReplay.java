@@ -77,7 +77,9 @@ final class TailReplay {
         TableSet rows = schema.lines.isEmpty() ? TableSet.EMPTY : state().rows();
         for (byte[] event : events.values()) {
             JsonNode json = schema.resolve("event", BindingScope.parse(event, 0));
-            Object value = requireNonNull(FormatOneState.read(classes.events(), json, ""));
+            BindingScope scope = new BindingScope(
+                    BindingScope.Use.ROW, classes.eventDefaults().apply(json));
+            Object value = requireNonNull(scope.readPart(classes.events(), json, ""));
             schema.compare("event", FormatOneState.treeOf(classes.events(), value, ""));
         }
         dropLackingFields();

@@ -206,4 +206,20 @@ final class TailReplayTest {
         assertThat(rows(moved(FormatOneClasses.of(OldEntries.builder(), "Box.label"), log), ".boxes"))
                 .containsExactly(box(1));
     }
+
+    record Tagged(int count, boolean listed) {}
+
+    record TaggedStore(Map<String, Tagged> boxes, long steps) {}
+
+    @Test
+    void anAddedFieldNeedsAValueAndGetsIt() throws IOException {
+        Replicated.Builder<?> builder = Replicated.transactional(() -> new TaggedStore(new Table<>(), 0));
+        OldLog log = logWith("[\"MAP\",\"a\"," + box(3) + "]", "null");
+        assertThatThrownBy(() -> moved(FormatOneClasses.of(builder), log))
+                .hasMessageContaining(".added(\"Tagged.listed\", VALUE)");
+
+        ObjectVersion version = moved(FormatOneClasses.of(builder.added("Tagged.listed", true)), log);
+
+        assertThat(rows(version, ".boxes")).containsExactly("{\"count\":3,\"listed\":true}");
+    }
 }
