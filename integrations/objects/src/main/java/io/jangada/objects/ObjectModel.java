@@ -63,6 +63,7 @@ final class ObjectModel<S> {
     private final Binding.OfChoice events;
     private final Bindings.OfState state;
     private final Supplier<? extends S> initial;
+    private final Map<String, List<Step>> steps = new LinkedHashMap<>();
 
     ObjectModel(
             Supplier<? extends S> initial,
@@ -90,7 +91,6 @@ final class ObjectModel<S> {
                         + ": its table is shared or a view. Initialize the field with new Table<>()");
             }
         }
-        Map<String, List<Step>> steps = new LinkedHashMap<>();
         evolution.migrations.forEach((name, migration) -> steps.put(name, migration.bind(bindings)));
         bindings.requireNoProblems();
         Release.Classes classes = new Release.Classes(state, this.events, this.commands.requests);
@@ -134,6 +134,8 @@ final class ObjectModel<S> {
     /** Returns these classes for the data of format 1. */
     NewClasses forFormatOne() {
         Fit fit = release.forReading(TableSet.EMPTY);
+        Set<String> migrations = new TreeSet<>(steps.keySet());
+        migrations.removeIf(name -> steps.get(name).stream().allMatch(step -> step.kind() == Step.Kind.DROP));
         return new NewClasses(
                 state,
                 initial,
@@ -142,6 +144,7 @@ final class ObjectModel<S> {
                 fit.ofState(),
                 fit::ofEvent,
                 release.dropped(),
+                migrations,
                 table -> ((Table<?, ?>) table).rows,
                 ReplayContext::run);
     }

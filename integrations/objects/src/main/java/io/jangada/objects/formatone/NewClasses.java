@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The classes that receive the old data.
  *
  * @param discarded the fields, such as {@code Order.note}, whose values may be dropped
+ * @param migrations the names of the migrations that do more than drop
  * @param rowsOf returns the rows of a table
  */
 public record NewClasses(
@@ -28,6 +29,7 @@ public record NewClasses(
         Defaults stateDefaults,
         Function<JsonNode, Defaults> eventDefaults,
         Set<String> discarded,
+        Set<String> migrations,
         Function<Object, TableRows> rowsOf,
         Call call) {
 

@@ -66,6 +66,12 @@ final class TailReplay {
      * @throws UnstorableException with the remedy, if data would be lost or could differ
      */
     StateSnapshot run(List<OldLog.Request> tail) {
+        // The move reads values and runs commands with the classes that a migration only produces afterwards.
+        if (!classes.migrations().isEmpty()) {
+            throw new UnstorableException("this release has the migrations " + classes.migrations() + ". First start"
+                    + " all members with a release that has the old fields and no migration. For a backup, call"
+                    + " convertBackup in that release");
+        }
         tail.forEach(this::apply);
         if (commands > 0) {
             try {

@@ -222,4 +222,13 @@ final class TailReplayTest {
 
         assertThat(rows(version, ".boxes")).containsExactly("{\"count\":3,\"listed\":true}");
     }
+
+    @Test
+    void aMigrationIsRefusedBecauseItWouldConvertTheResultsOfTheTailToo() {
+        Replicated.Builder<?> later = OldEntries.builder()
+                .migration("dozens", m -> m.convert("Box.count", Integer.class, count -> 12 * count));
+
+        assertThatThrownBy(() -> moved(FormatOneClasses.of(later), twoBoxes("MAP", "a", "b", "count a")))
+                .hasMessageContainingAll("[dozens]", "convertBackup");
+    }
 }
