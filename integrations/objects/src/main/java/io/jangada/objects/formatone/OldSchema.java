@@ -2,7 +2,9 @@ package io.jangada.objects.formatone;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -19,6 +21,22 @@ import org.jspecify.annotations.Nullable;
 
 /** The types of the old classes, from the lines that they have stored. It walks JSON by these types. */
 final class OldSchema {
+    private static final Set<String> FLOATING = Set.of("double", "Double", "float", "Float");
+
+    /** The hexadecimal text of a floating-point number. Only a field with a type of number accepts it. */
+    private static final class HexNumber extends TextNode {
+        private static final long serialVersionUID = 1L;
+
+        HexNumber(String text) {
+            super(text);
+        }
+
+        @Override
+        public JsonNodeType getNodeType() {
+            return JsonNodeType.NUMBER;
+        }
+    }
+
     final Set<String> lines;
     final String stateType;
 
@@ -80,6 +98,8 @@ final class OldSchema {
         if (json.isInt() && (type.endsWith("[]") || type.endsWith(">") || classes.containsKey(type))) {
             shared.add(numbered.get(json.intValue()));
             return numbered.get(json.intValue());
+        } else if (json.isTextual() && FLOATING.contains(type)) {
+            return new HexNumber(json.asText());
         }
         replaceParts(type, json, this::resolve);
         if (json.isContainerNode() ? optionOf(type, json) == null : json.isTextual() && type.equals("byte[]")) {

@@ -231,4 +231,16 @@ final class TailReplayTest {
         assertThatThrownBy(() -> moved(FormatOneClasses.of(later), twoBoxes("MAP", "a", "b", "count a")))
                 .hasMessageContainingAll("[dozens]", "convertBackup");
     }
+
+    record Offer(String price) {}
+
+    @Test
+    void aDoubleDoesNotBecomeAString() {
+        OldLog log = new OldLog();
+        log.base.schema = "Offer.price: double\nclass Offer\nstate Offer";
+        log.base.state = "{\"price\":\"0x1.8p0\"}".getBytes(UTF_8);
+
+        assertThatThrownBy(() -> moved(FormatOneClasses.of(Replicated.transactional(() -> new Offer(""))), log))
+                .hasMessageContainingAll("Offer.price", "String");
+    }
 }
