@@ -1,5 +1,6 @@
 package io.jangada.objects.outcome;
 
+import io.jangada.objects.json.UnstorableException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.List;
  * replies grow even with a rejected command, so each member limits those to the remaining room when it applies an
  * entry. For that, the leader stores the limit in a row.
  */
-final class StateLimit {
+public final class StateLimit {
     static final String TABLE = "limit";
     static final long MAX_EVENT_BYTES = 32 << 20;
 
@@ -39,9 +40,22 @@ final class StateLimit {
     StateLimit(OutcomeMachine machine, long maxBytes) {
         this.machine = machine;
         this.maxBytes = maxBytes;
-        this.reserveBytes = Math.min(maxBytes / 4, 2 * MAX_PART_BYTES);
+        this.reserveBytes = reserveOf(maxBytes);
         this.listenerBytes = reserveBytes / 4;
         this.leastRoomBytes = Math.max(reserveBytes - listenerBytes, MIN_ROOM_BYTES);
+    }
+
+    private static long reserveOf(long maxBytes) {
+        return Math.min(maxBytes / 4, 2 * MAX_PART_BYTES);
+    }
+
+    /** Fails if rows and events that no command has written would take the reserve. */
+    public static void requireRoom(long bytes, long maxBytes) {
+        if (bytes > maxBytes - reserveOf(maxBytes)) {
+            throw new UnstorableException("the state would have " + bytes + " bytes of rows and events, and "
+                    + reserveOf(maxBytes) + " for calls and their results, but maxStateBytes is " + maxBytes
+                    + ". Raise that limit and the heap of all members");
+        }
     }
 
     /** Returns the size of the open requests at which further ones are rejected. */

@@ -14,6 +14,7 @@ import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ObjectVersion;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.StagedChanges;
+import io.jangada.objects.outcome.StateLimit;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.TimerRows;
 import java.util.ArrayDeque;
@@ -204,9 +205,9 @@ final class Rewrite {
                 while (!parts.isEmpty() && !parts.element().hasNext()) {
                     parts.remove();
                 }
-                if (parts.isEmpty() && !steps.isEmpty() && growth > 0 && data.bytes() + growth > maxStateBytes) {
-                    throw new UnstorableException("the migrated state would have " + (data.bytes() + growth)
-                            + " bytes, and maxStateBytes is " + maxStateBytes + ". Raise it and the heap");
+                if (parts.isEmpty() && !steps.isEmpty() && growth > 0) {
+                    long events = version.events().bytes() + version.aside().bytes();
+                    StateLimit.requireRoom(data.bytes() + events + growth, maxStateBytes);
                 }
                 return !parts.isEmpty();
             }

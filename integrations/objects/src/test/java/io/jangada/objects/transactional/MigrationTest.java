@@ -144,4 +144,21 @@ final class MigrationTest {
                     .isEqualTo(new One.User("user 7", "secret-7"));
         }
     }
+
+    @Test
+    void aMigrationDoesNotTakeTheReserveOfTheState() throws IOException {
+        Replicated.Builder<One.Site> padded = one().migration(
+                        "pad", m -> m.convert("User.name", String.class, name -> "x".repeat(8_000)));
+        try (ObjectGroup alone = new ObjectGroup(1)) {
+            alone.start(0, one()).execute(new One.Add(0)).join();
+
+            assertThatThrownBy(() -> alone.start(0, padded.maxStateBytes(1_000_000)))
+                    .hasMessageContaining("maxStateBytes is 1000000");
+            assertThat(alone.start(0, padded.maxStateBytes(2_000_000))
+                            .execute(new One.Add(100))
+                            .join()
+                            .name())
+                    .isEqualTo("user 100");
+        }
+    }
 }
