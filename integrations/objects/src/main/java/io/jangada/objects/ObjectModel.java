@@ -132,7 +132,7 @@ final class ObjectModel<S> {
     }
 
     /** Returns these classes for the data of format 1. */
-    NewClasses forFormatOne() {
+    NewClasses forFormatOne(long maxStateBytes) {
         Fit fit = release.forReading(TableSet.EMPTY);
         Set<String> migrations = new TreeSet<>(steps.keySet());
         migrations.removeIf(name -> steps.get(name).stream().allMatch(step -> step.kind() == Step.Kind.DROP));
@@ -145,6 +145,7 @@ final class ObjectModel<S> {
                 fit::ofEvent,
                 release.dropped(),
                 migrations,
+                maxStateBytes,
                 table -> ((Table<?, ?>) table).rows,
                 ReplayContext::run);
     }

@@ -345,14 +345,15 @@ public final class Replicated<S> implements AutoCloseable {
             BackupConversion.run(
                     requireNonNull(backup, "backup"),
                     requireNonNull(converted, "converted"),
-                    setup().model().forFormatOne());
+                    setup().model().forFormatOne(Long.MAX_VALUE));
         }
 
         private RunningObject<S> startMember() throws IOException {
             ObjectMember.Setup<S> setup = setup();
             OutcomeMachine machine = new OutcomeMachine();
             ExecutorService threads = Surroundings.newThreads();
-            var node = MovingNode.start(machine, setup.model().forFormatOne(), nodeSettings, options.deadline());
+            var classes = setup.model().forFormatOne(bounds.stateBytes());
+            var node = MovingNode.start(machine, classes, nodeSettings, options.deadline());
             Surroundings surroundings = GuardedTasks.around(Surroundings.on(threads), node, machine);
             return new RunningObject<>(new ObjectMember<>(node, machine, setup, surroundings, node), threads);
         }

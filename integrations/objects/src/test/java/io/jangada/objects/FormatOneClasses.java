@@ -7,6 +7,7 @@ public final class FormatOneClasses {
     private FormatOneClasses() {}
 
     public static NewClasses of(Replicated.Builder<?> builder, String... discarded) {
-        return builder.discardFields(discarded).setup().model().forFormatOne();
+        ObjectMember.Setup<?> setup = builder.discardFields(discarded).setup();
+        return setup.model().forFormatOne(setup.bounds().stateBytes());
     }
 }

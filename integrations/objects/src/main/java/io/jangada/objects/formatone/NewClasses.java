@@ -30,6 +30,7 @@ public record NewClasses(
         Function<JsonNode, Defaults> eventDefaults,
         Set<String> discarded,
         Set<String> migrations,
+        long maxStateBytes,
         Function<Object, TableRows> rowsOf,
         Call call) {
 

@@ -9,6 +9,7 @@ import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ObjectVersion;
+import io.jangada.objects.outcome.StateLimit;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.session.SessionLimits;
 import io.jangada.session.SessionStateMachine;
@@ -89,6 +90,7 @@ final class TailReplay {
             schema.compare("event", FormatOneState.treeOf(classes.events(), value, ""));
         }
         dropLackingFields();
+        StateLimit.requireRoom(rows.bytes() + backlogBytes, classes.maxStateBytes());
         Set<String> copies = state().copies;
         if (!copies.isEmpty()) {
             notes.add("An object that was stored in several places has become a copy in each. The " + copies.size()

@@ -243,4 +243,15 @@ final class TailReplayTest {
         assertThatThrownBy(() -> moved(FormatOneClasses.of(Replicated.transactional(() -> new Offer(""))), log))
                 .hasMessageContainingAll("Offer.price", "String");
     }
+
+    @Test
+    void aStateAboveItsLimitIsNotMoved() throws IOException {
+        OldLog log = twoBoxes("MAP", "a", "b");
+        long bytes = moved(SHELF, log).data().bytes();
+
+        assertThatThrownBy(() -> moved(FormatOneClasses.of(OldEntries.builder().maxStateBytes(bytes)), log))
+                .hasMessageContainingAll(bytes + " bytes", "maxStateBytes");
+        assertThat(rows(moved(FormatOneClasses.of(OldEntries.builder().maxStateBytes(2 * bytes)), log), ".boxes"))
+                .hasSize(2);
+    }
 }
