@@ -456,7 +456,7 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
         }
 
         private long costOf(String stored) {
-            return RowMap.costOf(stored, rows.index().get(stored));
+            return RowMap.decodedCostOf(stored, requireNonNull(rows.index().get(stored)));
         }
     }
 

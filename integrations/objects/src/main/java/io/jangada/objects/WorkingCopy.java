@@ -58,7 +58,7 @@ final class WorkingCopy<S> {
         this.scope = new BindingScope(BindingScope.Use.ROW, defaults);
         byte[] root = call.data.table(TableSet.ROOT).rows().get("");
         if (root != null && call instanceof QueryCall query) {
-            query.charge(root.length);
+            query.charge(RowMap.decodedCostOf("", root));
         }
         JsonNode storedRoot = root == null ? null : BindingScope.parse(root, 0);
         this.state = storedRoot == null

@@ -123,6 +123,33 @@ final class QueryBudgetTest {
         assertThatThrownBy(() -> Table.pages(new TreeMap<>())).hasMessageContaining("Pass a Table");
     }
 
+    record Network(Map<Integer, List<Integer>> friends) {}
+
+    @Test
+    void rowsWithManySmallItemsCountWithTheirObjects() {
+        ObjectModel<Network> networks = Replicated.transactional(() -> new Network(new Table<>()))
+                .setup()
+                .model();
+        Network network = new Network(new Table<>());
+        for (int id = 0; id < 20; id++) {
+            network.friends.put(id, IntStream.range(1_000, 1_500).boxed().toList());
+        }
+        CompletableFuture<QueryQueue.Reading> reading = completedFuture(queue.readingOf(networks.dataOf(network)));
+        Query<Network, Object> all = state -> List.copyOf(state.friends.values());
+        Query<Network, Integer> paged = state -> {
+            int items = 0;
+            for (Map<Integer, List<Integer>> page : Table.pages(state.friends)) {
+                items += page.values().stream().mapToInt(List::size).sum();
+            }
+            return items;
+        };
+
+        assertThat(failure(queue.submit(reading, 0, call -> networks.read(all, call))))
+                .hasMessageContaining("Table.pages");
+        assertThat(queue.submit(reading, 0, call -> networks.read(paged, call)).join())
+                .isEqualTo(10_000);
+    }
+
     @Test
     void pagesFreeTheRowsOfOtherTablesAndKeepAllChanges() {
         Query<Site, List<Long>> join = site -> {

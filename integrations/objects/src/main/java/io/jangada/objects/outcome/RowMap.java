@@ -21,9 +21,21 @@ public record RowMap(SharedTree<byte[]> rows, long bytes) {
     /** The memory of a tree node, a string and two array headers. */
     private static final int OVERHEAD_BYTES = 128;
 
+    /** A boxed number in a hash table needs 64 bytes, and the limits for reads expect four times the size of a row. */
+    private static final int ITEM_BYTES = 16;
+
     /** Returns the size with which a row counts towards limits. */
     public static long costOf(String key, byte @Nullable [] value) {
         return value == null ? 0 : (long) OVERHEAD_BYTES + key.length() + value.length;
+    }
+
+    /** Returns the size with which a decoded row counts. Small items need far more memory than their JSON. */
+    public static long decodedCostOf(String key, byte[] value) {
+        long items = 0;
+        for (byte each : value) {
+            items += each == ',' ? 1 : 0;
+        }
+        return Math.max(costOf(key, value), items * ITEM_BYTES);
     }
 
     /** Returns a key with the order of this number, which must not be negative. */

@@ -128,7 +128,7 @@ public final class TableRows {
         if (!from.retainsRows()) {
             return from.rowOf(stored, bytes);
         }
-        long cost = RowMap.costOf(stored, bytes);
+        long cost = RowMap.decodedCostOf(stored, bytes);
         from.charge(cost);
         Object value = from.rowOf(stored, bytes);
         touched.put(stored, Map.entry(from.keyOf(stored), value));
