@@ -41,7 +41,7 @@ public abstract class Binding {
     final void require(boolean fits) {
         if (!fits) {
             throw new UnstorableException("the stored value does not fit the type " + type.getSimpleName()
-                    + ". Use the release that wrote it, or a migration");
+                    + ". Declare the type with which it was written");
         }
     }
 

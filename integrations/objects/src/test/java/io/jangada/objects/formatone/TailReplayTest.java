@@ -241,7 +241,7 @@ final class TailReplayTest {
         log.base.state = "{\"price\":\"0x1.8p0\"}".getBytes(UTF_8);
 
         assertThatThrownBy(() -> moved(FormatOneClasses.of(Replicated.transactional(() -> new Offer(""))), log))
-                .hasMessageContainingAll("Offer.price", "String");
+                .hasMessageContainingAll("Offer.price", "String", "with which it was written");
     }
 
     @Test
