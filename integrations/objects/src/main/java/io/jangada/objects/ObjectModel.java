@@ -63,6 +63,7 @@ final class ObjectModel<S> {
     private final Binding.OfChoice events;
     private final Bindings.OfState state;
     private final Supplier<? extends S> initial;
+    private final Map<String, List<Step>> steps = new LinkedHashMap<>();
 
     ObjectModel(
             Supplier<? extends S> initial,
@@ -90,7 +91,6 @@ final class ObjectModel<S> {
                         + ": its table is shared or a view. Initialize the field with new Table<>()");
             }
         }
-        Map<String, List<Step>> steps = new LinkedHashMap<>();
         evolution.migrations.forEach((name, migration) -> steps.put(name, migration.bind(bindings)));
         bindings.requireNoProblems();
         Release.Classes classes = new Release.Classes(state, this.events, this.commands.requests);
@@ -132,13 +132,20 @@ final class ObjectModel<S> {
     }
 
     /** Returns these classes for the data of format 1. */
-    NewClasses forFormatOne() {
+    NewClasses forFormatOne(long maxStateBytes) {
+        Fit fit = release.forReading(TableSet.EMPTY);
+        Set<String> migrations = new TreeSet<>(steps.keySet());
+        migrations.removeIf(name -> steps.get(name).stream().allMatch(step -> step.kind() == Step.Kind.DROP));
         return new NewClasses(
                 state,
                 initial,
                 commands,
                 events,
+                fit.ofState(),
+                fit::ofEvent,
                 release.dropped(),
+                migrations,
+                maxStateBytes,
                 table -> ((Table<?, ?>) table).rows,
                 ReplayContext::run);
     }

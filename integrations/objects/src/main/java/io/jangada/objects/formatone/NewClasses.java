@@ -1,7 +1,9 @@
 package io.jangada.objects.formatone;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.Bindings;
+import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.outcome.TableRows;
 import java.time.Instant;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The classes that receive the old data.
  *
  * @param discarded the fields, such as {@code Order.note}, whose values may be dropped
+ * @param migrations the names of the migrations that do more than drop
  * @param rowsOf returns the rows of a table
  */
 public record NewClasses(
@@ -23,7 +26,11 @@ public record NewClasses(
         Supplier<?> initial,
         RequestBindings commands,
         Binding.OfChoice events,
+        Defaults stateDefaults,
+        Function<JsonNode, Defaults> eventDefaults,
         Set<String> discarded,
+        Set<String> migrations,
+        long maxStateBytes,
         Function<Object, TableRows> rowsOf,
         Call call) {
 

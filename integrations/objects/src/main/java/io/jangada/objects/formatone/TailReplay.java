@@ -9,6 +9,7 @@ import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ObjectVersion;
+import io.jangada.objects.outcome.StateLimit;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.session.SessionLimits;
 import io.jangada.session.SessionStateMachine;
@@ -66,6 +67,12 @@ final class TailReplay {
      * @throws UnstorableException with the remedy, if data would be lost or could differ
      */
     StateSnapshot run(List<OldLog.Request> tail) {
+        // The move reads values and runs commands with the classes that a migration only produces afterwards.
+        if (!classes.migrations().isEmpty()) {
+            throw new UnstorableException("this release has the migrations " + classes.migrations() + ". First start"
+                    + " all members with a release that has the old fields and no migration. For a backup, call"
+                    + " convertBackup in that release");
+        }
         tail.forEach(this::apply);
         if (commands > 0) {
             try {
@@ -77,10 +84,13 @@ final class TailReplay {
         TableSet rows = schema.lines.isEmpty() ? TableSet.EMPTY : state().rows();
         for (byte[] event : events.values()) {
             JsonNode json = schema.resolve("event", BindingScope.parse(event, 0));
-            Object value = requireNonNull(FormatOneState.read(classes.events(), json, ""));
+            BindingScope scope = new BindingScope(
+                    BindingScope.Use.ROW, classes.eventDefaults().apply(json));
+            Object value = requireNonNull(scope.readPart(classes.events(), json, ""));
             schema.compare("event", FormatOneState.treeOf(classes.events(), value, ""));
         }
         dropLackingFields();
+        StateLimit.requireRoom(rows.bytes() + backlogBytes, classes.maxStateBytes());
         Set<String> copies = state().copies;
         if (!copies.isEmpty()) {
             notes.add("An object that was stored in several places has become a copy in each. The " + copies.size()

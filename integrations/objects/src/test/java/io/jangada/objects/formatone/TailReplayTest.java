@@ -206,4 +206,52 @@ final class TailReplayTest {
         assertThat(rows(moved(FormatOneClasses.of(OldEntries.builder(), "Box.label"), log), ".boxes"))
                 .containsExactly(box(1));
     }
+
+    record Tagged(int count, boolean listed) {}
+
+    record TaggedStore(Map<String, Tagged> boxes, long steps) {}
+
+    @Test
+    void anAddedFieldNeedsAValueAndGetsIt() throws IOException {
+        Replicated.Builder<?> builder = Replicated.transactional(() -> new TaggedStore(new Table<>(), 0));
+        OldLog log = logWith("[\"MAP\",\"a\"," + box(3) + "]", "null");
+        assertThatThrownBy(() -> moved(FormatOneClasses.of(builder), log))
+                .hasMessageContaining(".added(\"Tagged.listed\", VALUE)");
+
+        ObjectVersion version = moved(FormatOneClasses.of(builder.added("Tagged.listed", true)), log);
+
+        assertThat(rows(version, ".boxes")).containsExactly("{\"count\":3,\"listed\":true}");
+    }
+
+    @Test
+    void aMigrationIsRefusedBecauseItWouldConvertTheResultsOfTheTailToo() {
+        Replicated.Builder<?> later = OldEntries.builder()
+                .migration("dozens", m -> m.convert("Box.count", Integer.class, count -> 12 * count));
+
+        assertThatThrownBy(() -> moved(FormatOneClasses.of(later), twoBoxes("MAP", "a", "b", "count a")))
+                .hasMessageContainingAll("[dozens]", "convertBackup");
+    }
+
+    record Offer(String price) {}
+
+    @Test
+    void aDoubleDoesNotBecomeAString() {
+        OldLog log = new OldLog();
+        log.base.schema = "Offer.price: double\nclass Offer\nstate Offer";
+        log.base.state = "{\"price\":\"0x1.8p0\"}".getBytes(UTF_8);
+
+        assertThatThrownBy(() -> moved(FormatOneClasses.of(Replicated.transactional(() -> new Offer(""))), log))
+                .hasMessageContainingAll("Offer.price", "String", "with which it was written");
+    }
+
+    @Test
+    void aStateAboveItsLimitIsNotMoved() throws IOException {
+        OldLog log = twoBoxes("MAP", "a", "b");
+        long bytes = moved(SHELF, log).data().bytes();
+
+        assertThatThrownBy(() -> moved(FormatOneClasses.of(OldEntries.builder().maxStateBytes(bytes)), log))
+                .hasMessageContainingAll(bytes + " bytes", "maxStateBytes");
+        assertThat(rows(moved(FormatOneClasses.of(OldEntries.builder().maxStateBytes(2 * bytes)), log), ".boxes"))
+                .hasSize(2);
+    }
 }
