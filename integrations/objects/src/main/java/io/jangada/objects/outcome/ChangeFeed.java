@@ -21,6 +21,8 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
     /** With more changed rows, the feed compares whole tables. */
     private static final int MAX_KEYS = 100_000;
 
+    private static final long RETRY_NANOS = 1_000_000_000;
+
     /** The difference between the version of the previous call and the current one. */
     public static final class Difference {
         public final TableSet current;
@@ -125,14 +127,33 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
                 keyCount = 0;
                 comparesAll = false;
             }
-            call(() -> listener.accept(difference));
+            if (!delivers(difference)) {
+                return;
+            }
         }
     }
 
-    /** Runs a listener, and logs its exception. */
+    /** Returns false after a full heap. The call is then repeated later, and the work continues after it. */
+    private boolean delivers(Difference difference) {
+        try {
+            call(() -> listener.accept(difference));
+            return true;
+        } catch (OutOfMemoryError e) {
+            surroundings.clock().after(RETRY_NANOS, () -> surroundings.threads().execute(() -> {
+                if (delivers(difference)) {
+                    work();
+                }
+            }));
+            return false;
+        }
+    }
+
+    /** Runs a listener, and logs its exception. A full heap is passed on, because it is no fault of the call. */
     public static void call(Runnable listener) {
         try {
             listener.run();
+        } catch (OutOfMemoryError e) {
+            throw e;
         } catch (Throwable e) {
             LOG.warn("A listener for changes has failed. The call is not repeated", e);
         }

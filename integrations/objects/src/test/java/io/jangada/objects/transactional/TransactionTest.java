@@ -5,6 +5,7 @@ import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.ReadTimeoutException;
@@ -403,6 +404,21 @@ final class TransactionTest {
                 .onRowChange(
                         state -> state.accounts,
                         (name, account) -> mirror.compute(name, (any, old) -> account == null ? null : account.cents));
+    }
+
+    @Test
+    void aListenerGetsItsRowsAgainAfterAFullHeap() throws IOException {
+        AtomicBoolean isFull = new AtomicBoolean(true);
+        Set<String> names = ConcurrentHashMap.newKeySet();
+        Replicated<Bank> bank = one.start(0, builder().onRowChange(state -> state.accounts, (name, account) -> {
+            if (isFull.getAndSet(false)) {
+                throw new OutOfMemoryError();
+            }
+            names.add(name);
+        }));
+        bank.execute(new Deposit("ana", 1)).join();
+
+        until(() -> names.contains("ana"));
     }
 
     @Test
