@@ -28,8 +28,11 @@ final class WorkingCopy<S> {
     private static final long MAX_USED_BYTES =
             Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    /** Beyond this size, a command stores no row that it has only read. The test costs more than a few such rows. */
-    private static final long MAX_CONVERTED_BYTES = 64 << 10;
+    /**
+     * Beyond this size, a command stores no row that it has only read. The test costs more than a few such rows, but
+     * they must fit into a log entry with a low {@code maxCommandBytes}.
+     */
+    private static final long MAX_CONVERTED_BYTES = 2 << 10;
 
     final S state;
     private final Bindings.OfState bindings;
@@ -109,7 +112,8 @@ final class WorkingCopy<S> {
                 if (rows.written.contains(row.getKey())) {
                     Object unused = table.keyOf(row.getKey()); // Fails if the stored key would find another row.
                     addIfChanged(changes, change, table.binding.rows, path);
-                } else if (changedBytes < MAX_CONVERTED_BYTES || !table.isOnlyConverted(row.getKey(), bytes)) {
+                } else if (changedBytes + change.size() < MAX_CONVERTED_BYTES
+                        || !table.isOnlyConverted(row.getKey(), bytes)) {
                     addIfChanged(changes, change, table.binding.rows, path);
                 }
                 if (limited && changedBytes > MAX_CHANGED_BYTES) {
