@@ -156,6 +156,16 @@ public final class Replicator {
         return true;
     }
 
+    /** Returns whether an append needs {@link #repeatLost}. The rounds for reads repeat nothing. */
+    public boolean isAnyOverdue(long nowNanos) {
+        for (Peer peer : peers) {
+            if (peer.isOverdue(timing, nowNanos)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns whether each follower with contact accepts entries, and all others pass the test. */
     public boolean allReplicate(Predicate<NodeId> inContact, Predicate<NodeId> isUnreachable) {
         for (Peer peer : peers) {

@@ -187,6 +187,7 @@ final class Leader extends ActiveRole {
         } else if (context.now() - heartbeatDeadlineNanos >= 0) {
             boolean hasNews = !reads.isEmpty()
                     || !replicator.areAllUpToDate()
+                    || replicator.isAnyOverdue(context.now())
                     || changes.states().needsReports();
             long rest = hasNews ? 0 : rounds.restNanos(context.now());
             // A host that has delayed this tick will also delay the next one, so the round can wait for that.
