@@ -352,8 +352,9 @@ public final class Replicated<S> implements AutoCloseable {
             ObjectMember.Setup<S> setup = setup();
             OutcomeMachine machine = new OutcomeMachine();
             ExecutorService threads = Surroundings.newThreads();
-            var node = MovingNode.start(machine, setup.model().forFormatOne(), nodeSettings, options.deadline());
-            Surroundings surroundings = GuardedTasks.around(Surroundings.on(threads), node, machine);
+            Surroundings plain = Surroundings.on(threads);
+            var node = MovingNode.start(machine, setup.model().forFormatOne(), nodeSettings, options.deadline(), plain);
+            Surroundings surroundings = GuardedTasks.around(plain, node, machine);
             return new RunningObject<>(new ObjectMember<>(node, machine, setup, surroundings, node), threads);
         }
 

@@ -22,12 +22,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,13 +49,19 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
     private final MovingMachine machine;
     private final NewClasses classes;
     private final Duration readLimit;
+    private final Surroundings surroundings;
 
     private MovingNode(
-            RaftNode<SessionReply<byte[]>> node, MovingMachine machine, NewClasses classes, Duration readLimit) {
+            RaftNode<SessionReply<byte[]>> node,
+            MovingMachine machine,
+            NewClasses classes,
+            Duration readLimit,
+            Surroundings surroundings) {
         super(node);
         this.machine = machine;
         this.classes = classes;
         this.readLimit = readLimit;
+        this.surroundings = surroundings;
     }
 
     /**
@@ -67,7 +71,11 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
      * @throws IOException also if the folder has format 1 and cannot be moved. It is then unchanged
      */
     public static MovingNode start(
-            OutcomeMachine target, NewClasses classes, Consumer<Jangada<?>> settings, Duration readLimit)
+            OutcomeMachine target,
+            NewClasses classes,
+            Consumer<Jangada<?>> settings,
+            Duration readLimit,
+            Surroundings surroundings)
             throws IOException {
         MovingMachine machine = new MovingMachine(target, classes);
         Jangada<SessionReply<byte[]>> builder = Jangada.builder(machine);
@@ -77,82 +85,102 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
             OldFolder.prepare(folder.get(), classes, machine);
         }
         RaftNode<SessionReply<byte[]>> started = builder.start();
-        MovingNode node = new MovingNode(started, machine, classes, readLimit);
+        return around(started, (ReleaseGate) started, machine, classes, readLimit, surroundings);
+    }
+
+    /** Wraps a node that runs this machine. It has no threads of its own, so a simulation can run it. */
+    static MovingNode around(
+            RaftNode<SessionReply<byte[]>> started,
+            ReleaseGate gate,
+            MovingMachine machine,
+            NewClasses classes,
+            Duration readLimit,
+            Surroundings surroundings) {
+        MovingNode node = new MovingNode(started, machine, classes, readLimit, surroundings);
         machine.afterMove = started::takeSnapshot;
-        ThreadFactory threads = Surroundings.daemons("jangada-objects-move");
-        Observation unused = started.whileLeading(term -> {
-            if (!machine.moved.isDone()) {
-                threads.newThread(() -> node.lead(term)).start();
-            }
-        });
+        Observation unused = started.whileLeading(term -> node.lead(term, gate));
         return node;
     }
 
-    private void lead(Leadership<SessionReply<byte[]>> term) {
-        while (term.isActive() && !machine.moved.isDone()) {
-            try {
-                if (((ReleaseGate) node()).allMembersUpgraded().join()) {
-                    node().read(this::conversion).join().accept(term);
-                } else {
-                    LOG.warn(WAITS);
-                }
-            } catch (RuntimeException | Error e) {
-                if (!(e instanceof CompletionException && e.getCause() instanceof RaftException)) {
-                    LOG.error(
-                            "{}{}. For release 0.7.0, use the copy {} in each data folder",
-                            CANNOT_MOVE,
-                            e.getMessage(),
-                            OldFolder.COPY,
-                            e);
-                    // Another member can have a later snapshot.
-                    node().stepDown().exceptionally(failure -> null).join();
-                    return;
-                }
-                LockSupport.parkNanos(RETRY_NANOS);
-            }
+    private void lead(Leadership<SessionReply<byte[]>> term, ReleaseGate gate) {
+        if (term.isActive() && !machine.moved.isDone()) {
+            gate.allMembersUpgraded()
+                    .thenCompose(upgraded -> upgraded ? move(term) : awaitMembers())
+                    .whenComplete((done, why) -> {
+                        if (why == null || why.getCause() instanceof RaftException) {
+                            surroundings.clock().after(RETRY_NANOS, () -> lead(term, gate));
+                        } else {
+                            resign(Objects.requireNonNullElse(why.getCause(), why));
+                        }
+                    });
         }
+    }
+
+    private static CompletableFuture<Void> awaitMembers() {
+        LOG.warn(WAITS);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> move(Leadership<SessionReply<byte[]>> term) {
+        return node().read(() -> conversion(term)).thenComposeAsync(Supplier::get, surroundings.threads());
+    }
+
+    /** Another member can have a later snapshot. */
+    private void resign(Throwable why) {
+        LOG.error(
+                "{}{}. For release 0.7.0, use the copy {} in each data folder",
+                CANNOT_MOVE,
+                why.getMessage(),
+                OldFolder.COPY,
+                why);
+        node().stepDown();
     }
 
     /** Takes the old data on the thread of the state machine, and returns the work for another thread. */
-    private Consumer<Leadership<SessionReply<byte[]>>> conversion() {
+    private Supplier<CompletableFuture<Void>> conversion(Leadership<SessionReply<byte[]>> term) {
         OldLog old = machine.old;
         if (old == null) {
-            return term -> {};
+            return () -> CompletableFuture.completedFuture(null);
         }
         TailReplay replay = new TailReplay(classes, old);
         List<OldLog.Request> tail = List.copyOf(old.tail);
-        return term -> {
+        return () -> {
             byte[] snapshot = MovingMachine.bytesOf(replay.run(tail));
             // A crash can come before any line after the last piece.
             replay.notes.forEach(LOG::warn);
-            send(snapshot, term);
-            LOG.info("Moved the data of Replicated.builder. You can delete {} in each data folder", OldFolder.COPY);
+            return send(snapshot, 0, MAX_PIECE_BYTES, term)
+                    .thenRun(() -> LOG.info(
+                            "Moved the data of Replicated.builder. You can delete {} in each data folder",
+                            OldFolder.COPY));
         };
     }
 
-    private static void send(byte[] snapshot, Leadership<SessionReply<byte[]>> term) {
-        int pieceBytes = MAX_PIECE_BYTES;
-        for (int offset = 0; offset < snapshot.length; ) {
-            int length = Math.min(pieceBytes, snapshot.length - offset);
-            try {
-                term.propose(MovingMachine.piece(snapshot, offset, length)).join();
-                offset += length;
-            } catch (CompletionException e) {
-                if (!(e.getCause() instanceof CommandTooLargeException) || length == 1) {
-                    throw e;
-                }
-                pieceBytes = length / 2;
-            }
+    private CompletableFuture<Void> send(
+            byte[] snapshot, int offset, int pieceBytes, Leadership<SessionReply<byte[]>> term) {
+        int length = Math.min(pieceBytes, snapshot.length - offset);
+        if (length == 0) {
+            return CompletableFuture.completedFuture(null);
         }
+        return term.propose(MovingMachine.piece(snapshot, offset, length))
+                .thenApply(reply -> true)
+                .exceptionallyCompose(why -> why.getCause() instanceof CommandTooLargeException && length > 1
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(why))
+                .thenComposeAsync(
+                        fits -> fits
+                                ? send(snapshot, offset + length, pieceBytes, term)
+                                : send(snapshot, offset, length / 2, term),
+                        surroundings.threads());
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> afterMove(
             Duration limit, Supplier<CompletableFuture<T>> call) {
-        return machine.moved
-                .thenApply(any -> true)
-                .completeOnTimeout(false, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS)
-                .thenCompose(
-                        moved -> moved ? call.get() : CompletableFuture.failedFuture(new NotLeaderException(WAITS)));
+        CompletableFuture<Boolean> ended = machine.moved.thenApply(any -> true);
+        if (!ended.isDone()) {
+            surroundings.clock().after(TimeUnit.NANOSECONDS.convert(limit), () -> ended.complete(false));
+        }
+        return ended.thenCompose(
+                moved -> moved ? call.get() : CompletableFuture.failedFuture(new NotLeaderException(WAITS)));
     }
 
     /** Holds a request, because release 0.7.0 could not apply it. */

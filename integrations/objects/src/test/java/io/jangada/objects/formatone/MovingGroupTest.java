@@ -12,10 +12,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Draws crashes, snapshots and changes of the leader during the move, on one committed log. */
+/** Draws crashes, snapshots and changes of the leader during the move, on one log and on virtual nodes. */
 final class MovingGroupTest {
     private static final NewClasses CLASSES = FormatOneClasses.of(OldEntries.builder());
 
@@ -125,6 +128,32 @@ final class MovingGroupTest {
                     .as("seed %d", seed)
                     .asString()
                     .isEqualTo(OldEntries.box(commands));
+        }
+    }
+
+    /** Returns the situations that have occurred. */
+    private static Set<String> run(long first, long count) {
+        Set<String> seen = new TreeSet<>();
+        for (long seed = first; seed < first + count; seed++) {
+            try {
+                seen.addAll(new MovingRun(seed).run());
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError("-Dsim.from=" + seed + " -Dsim.count=1: " + e, e);
+            }
+        }
+        return seen;
+    }
+
+    @Test
+    @Tag("long")
+    void virtualNodesWithFreshSeeds() {
+        long count = Long.getLong("sim.count", 500);
+        Set<String> seen = run(Long.getLong("sim.from", System.currentTimeMillis()), count);
+        if (count >= 100) {
+            assertThat(seen)
+                    .containsAll(
+                            Stream.of(MovingRun.Fault.values()).map(Enum::name).toList())
+                    .contains("old snapshot", "command that only a log has");
         }
     }
 

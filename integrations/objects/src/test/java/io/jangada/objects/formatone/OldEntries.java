@@ -51,6 +51,11 @@ final class OldEntries {
             shelf.steps++;
             switch (verb) {
                 case "count" -> shelf.boxes.computeIfAbsent(key, any -> new Box()).count++;
+                case "roll" -> {
+                    int count = context.random().nextInt();
+                    shelf.boxes.computeIfAbsent(key, any -> new Box()).count = count;
+                    context.emit("rolled");
+                }
                 case "share" -> shelf.boxes.put(key, shelf.first);
                 case "emit" -> context.emit(key);
                 case "first" -> shelf.first = shelf.boxes.values().iterator().next();
