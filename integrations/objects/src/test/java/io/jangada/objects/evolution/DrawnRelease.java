@@ -28,9 +28,9 @@ public final class DrawnRelease {
     static final List<String> SCALARS = List.of("int", "long", "double", "String", "BigDecimal");
 
     /** A command whose code is in the model. The random generator of its member leads there. */
-    public interface Scripted extends Command<Object, Long> {
+    public interface Scripted extends Command<Object, String> {
         @Override
-        default Long applyTo(Object state, CommandContext context) {
+        default String applyTo(Object state, CommandContext context) {
             return ((ValueModel.Script) context.random()).run(this, state, context);
         }
     }

@@ -67,7 +67,8 @@ final class EvolutionPropertyTest {
                     .contains("rejected replacement", "rejected unknown value", "the state after a migration")
                     .contains("an event after a migration", "a scheduled command after a migration")
                     .contains("staged rows in a received snapshot", "staged rows in the own snapshot")
-                    .contains("start without a schema", "migration without a schema");
+                    .contains("start without a schema", "migration without a schema")
+                    .contains("two offers", "event dropped in a migration");
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.jangada.objects.evolution;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
@@ -23,6 +25,7 @@ import io.jangada.objects.Replicated;
 import io.jangada.objects.SimulatedReplica;
 import io.jangada.objects.evolution.DrawnRelease.Kind;
 import io.jangada.objects.evolution.ReleaseChain.Step;
+import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.StagedChanges;
 import io.jangada.objects.outcome.Surroundings;
@@ -86,9 +89,13 @@ final class RolloutRun {
     private final List<Member> members = new ArrayList<>();
     private final List<String> story = new ArrayList<>();
     private final Set<Integer> acknowledged = new HashSet<>();
+    private final Set<Long> droppedEvents = new HashSet<>();
 
     /** The releases that have served on a stored schema. */
     private final Set<DrawnRelease> haveRun = new HashSet<>();
+
+    /** The releases that may have stored their schema. */
+    private final Set<DrawnRelease> haveStarted = new HashSet<>();
 
     /** The builds that must not serve, and those that must not refuse, in the current rollout. */
     private final Set<Build> barred = new HashSet<>();
@@ -180,6 +187,7 @@ final class RolloutRun {
     private Build drawBuild() {
         DrawnRelease latest = model.latest();
         int step = random.pick(List.of(1, 1, 1, 1, 1, 1, 2, 3, -1, -1, -2));
+        step = canRace(latest) && random.chance(0.5) ? 2 : step;
         DrawnRelease next = releases.get(Math.max(0, Math.min(releases.size() - 1, latest.number + step)));
         List<Flaw> flaws = new ArrayList<>(List.of(Flaw.NONE));
         if (next.migrations > latest.migrations) {
@@ -196,11 +204,46 @@ final class RolloutRun {
         return new Build(next, random.chance(0.35) ? random.pick(flaws) : Flaw.NONE);
     }
 
+    /** Returns whether the next two releases only add, with the same defaults. The model fits any order of them. */
+    private boolean canRace(DrawnRelease latest) {
+        int second = latest.number + 2;
+        return ids.size() > 1
+                && second < releases.size()
+                && releases.get(second).migrations == latest.migrations
+                && releases.get(second).initializers.equals(releases.get(second - 1).initializers);
+    }
+
+    /** Starts two followers with different additions at once, so that both offer a change of the same schema. */
+    private void race(Build build) {
+        List<NodeId> followers = new ArrayList<>(ids);
+        followers.remove(leader().id);
+        note("two offers", build.release.number);
+        restart(current(followers.get(0)), build);
+        restart(current(followers.get(1)), new Build(releases.get(build.release.number - 1), Flaw.NONE));
+        runUntil(() -> members.stream().allMatch(member -> member.isStarted), SECOND);
+        // A follower offers its schema when a query waits for it.
+        followers.stream().map(this::current).filter(member -> member.isStarted).forEach(member -> {
+            var unused = member.read(ReadLevel.LINEARIZABLE);
+        });
+        runUntil(() -> false, 2 * SECOND);
+        restart(current(followers.get(1)), build);
+    }
+
+    /** Returns whether a release lacks stored fields, and no release with its fields has run. It is no rollback. */
+    private boolean removesFields(DrawnRelease next, DrawnRelease latest) {
+        return next.number < latest.number
+                && haveStarted.stream().noneMatch(each -> Stream.of("State", "Item", "Part")
+                        .allMatch(owner ->
+                                each.members(owner).keySet().equals(next.members(owner).keySet())));
+    }
+
     private void rollOut(Build build) {
         DrawnRelease latest = model.latest();
         DrawnRelease next = build.release;
         boolean migrates = next.migrations > latest.migrations;
-        boolean isBarred = build.flaw.compareTo(Flaw.FUNCTION_THROWS) > 0 || next.migrations < latest.migrations;
+        boolean isBarred = build.flaw.compareTo(Flaw.FUNCTION_THROWS) > 0
+                || next.migrations < latest.migrations
+                || removesFields(next, latest);
         // A return to a skipped release looks like a removal, and a fill may need a field from such a release.
         boolean mayRefuse = build.flaw == Flaw.FUNCTION_THROWS
                 || (next.number < latest.number && !haveRun.contains(next))
@@ -217,6 +260,9 @@ final class RolloutRun {
         }
         if (!isBarred && next.number > latest.number) {
             model.path.add(next);
+        }
+        if (canRace(latest) && next.number == latest.number + 2 && build.flaw == Flaw.NONE) {
+            race(build);
         }
         restartSome(build);
         if (isBarred) {
@@ -268,7 +314,7 @@ final class RolloutRun {
         retry(
                 "a command or a refusal",
                 () -> isRefused.getAsBoolean()
-                        ? CompletableFuture.completedFuture(0L)
+                        ? CompletableFuture.completedFuture("")
                         : random.pick(members).probe());
         if (isRefused.getAsBoolean()) {
             note("rollback too late", next.number);
@@ -280,10 +326,13 @@ final class RolloutRun {
         fitting.add(base);
     }
 
-    /** Requires that all members serve, and that their snapshots have no dropped value. */
+    /** Requires that all members serve, and that they have no dropped value, dropped event or staged row. */
     private void settle() throws IOException {
         requireService(List.copyOf(members));
         haveRun.add(base.release);
+        assertThat(retry("the events", () -> leader().replica.pendingEvents(Integer.MAX_VALUE)))
+                .as("dropped events")
+                .noneMatch(event -> droppedEvents.contains(event.id()));
         Set<String> dropped = new HashSet<>(model.latest().names.keySet());
         model.latest()
                 .shapes
@@ -295,6 +344,7 @@ final class RolloutRun {
             try (InputStream in = files.open(files.newest().orElseThrow())) {
                 String text = new String(in.readAllBytes(), ISO_8859_1);
                 assertThat(dropped).as("dropped fields").noneMatch(field -> text.contains("<" + field + ">"));
+                assertThat(text.contains("~" + TableSet.ROOT)).as("staged rows").isFalse();
             }
         }
     }
@@ -456,11 +506,14 @@ final class RolloutRun {
         final SimulatedReplica<Object> replica;
         boolean isStarted;
         String refusal = "";
+        private byte[] schemaRow = {};
+        private JsonNode schema = BindingScope.TREES.createObjectNode();
 
         Member(NodeId id, VirtualNode disk, Build build) {
             this.id = id;
             this.disk = disk;
             this.build = build;
+            haveStarted.add(build.release);
             long lagNanos = random.pick(List.of(MILLI / 10, MILLI, 25 * MILLI));
             Surroundings surroundings = new Surroundings(
                     process,
@@ -480,12 +533,44 @@ final class RolloutRun {
                 }
             });
             machine.onChange(() -> {
+                machine.version().data().table(TableSet.SCHEMA).rows().values().forEach(this::sawSchema);
+                if (isStaged.getAsBoolean() && equals(leader()) && random.chance(0.2)) {
+                    process.after(0, this::dropEvent);
+                }
                 if (isStaged.getAsBoolean() && equals(leader()) && random.chance(0.25)) {
                     Fault fault = random.chance(0.3) ? Fault.SNAPSHOT : random.pick(List.of(Fault.values()));
                     time.after(random.exponential(2 * MILLI), () -> inject(fault, " in a migration"));
                 }
             });
             return disk.start(process, config(id), machine);
+        }
+
+        /** Only a migration may remove a release from the schema. A lost addition returns with the next offer. */
+        private void sawSchema(byte[] row) {
+            if (row != schemaRow) {
+                JsonNode next = BindingScope.parse(row, 0);
+                Set<JsonNode> lost = new HashSet<>();
+                schema.path("known").forEach(lost::add);
+                next.path("known").forEach(lost::remove);
+                model.require(
+                        lost.isEmpty()
+                                || next.path("migrations").size()
+                                        > schema.path("migrations").size(),
+                        "the stored schema has lost a release");
+                schema = next;
+                schemaRow = row;
+            }
+        }
+
+        private void dropEvent() {
+            var unused = replica.pendingEvents(1).thenAccept(events -> events.forEach(event -> {
+                JsonNode json = BindingScope.parse(event.json().getBytes(UTF_8), 0);
+                model.mayLose(json.path(1).path("token").asInt());
+                replica.dropEvent(event.id()).thenRun(() -> {
+                    note("event dropped in a migration", event.id());
+                    droppedEvents.add(event.id());
+                });
+            }));
         }
 
         private DrawnRelease serving() {
@@ -571,10 +656,10 @@ final class RolloutRun {
             process.kill();
         }
 
-        CompletableFuture<Long> execute(boolean addsRows) {
-            return replica.execute(new ValueModel.Edit(addsRows)).whenComplete((token, why) -> {
+        CompletableFuture<String> execute(boolean addsRows) {
+            return replica.execute(new ValueModel.Edit(addsRows)).whenComplete((result, why) -> {
                 if (why == null) {
-                    acknowledged.add(token.intValue());
+                    acknowledged.add(Integer.valueOf(result.substring(0, result.indexOf(' '))));
                 } else if (String.valueOf(why.getMessage()).contains("would lose")) {
                     model.seen.add("rejected replacement");
                 }
@@ -582,8 +667,8 @@ final class RolloutRun {
             });
         }
 
-        CompletableFuture<Long> probe() {
-            return excused(execute(false), 0L);
+        CompletableFuture<String> probe() {
+            return excused(execute(false), "");
         }
 
         CompletableFuture<Integer> read(ReadLevel level) {

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The values that the application must see. Each run of a command changes the state and the model alike, and stores a
@@ -183,6 +184,11 @@ final class ValueModel {
         delivered.add(tokenOf(actual));
     }
 
+    /** Ends the wait for an event that the operator tries to drop. */
+    void mayLose(int token) {
+        delivered.add(token);
+    }
+
     /** Returns the tokens that lead to a version. */
     List<Integer> history(int token) {
         List<Integer> tokens = new ArrayList<>();
@@ -220,7 +226,8 @@ final class ValueModel {
             this.release = release;
         }
 
-        long run(Object command, Object state, CommandContext context) {
+        /** Returns the token, and then a mark for each field, as a result with values of the state would have. */
+        String run(Object command, Object state, CommandContext context) {
             Object actual = release.read(state);
             Stored next = checkState(release, actual);
             int token = versions.size();
@@ -249,7 +256,12 @@ final class ValueModel {
                 context.schedule(
                         "t" + token, context.now().plusMillis(random.below(8_000)), (DrawnRelease.Scripted) due);
             }
-            return token;
+            // The first rows can become data without a schema, where dropping an unused field needs no migration.
+            return command.equals(new Edit(true))
+                    ? token + " "
+                    : release.shapes.values().stream()
+                            .flatMap(shape -> shape.members().keySet().stream())
+                            .collect(Collectors.joining("><", token + " <", ">"));
         }
 
         private String anyField(String owner) {

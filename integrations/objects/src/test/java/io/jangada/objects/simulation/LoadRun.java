@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -49,6 +50,9 @@ final class LoadRun {
 
     /** Covers an election, the announcements and the first turn of the other kind. */
     private static final long DELAY_NANOS = 4 * SECOND;
+
+    /** Lasts from before until after the end of the pause of suspect timers. */
+    private static final long OUTAGE_NANOS = 8 * SECOND;
 
     enum Disturbance {
         NONE,
@@ -110,6 +114,7 @@ final class LoadRun {
     private int victim;
     private long heapFullUntilNanos;
     private boolean consumes;
+    private boolean hasOutage;
 
     LoadRun(long seed) {
         random = new SimRandom(seed);
@@ -151,6 +156,7 @@ final class LoadRun {
         boolean ofTimer = disturbance == Disturbance.TIMER_ENDS_JVM
                 || (disturbance != Disturbance.CALL_ENDS_JVM && random.chance(0.3));
         victim = ofTimer ? -1 - random.below(timers) : 1 + random.below(calls);
+        hasOutage = disturbance == Disturbance.TIMER_ENDS_JVM && random.chance(0.5);
         retry(() -> leader().replica.execute(new Plan(timers)));
         long dueNanos = time.now() + SECOND;
         threads.runUntil(() -> false, random.between(500, 1_300) * MILLI);
@@ -167,6 +173,7 @@ final class LoadRun {
         await("the timers", () -> lastRunNanos.keySet().containsAll(harmless));
         // The timers next to a harmful command wait for 10 s, and those that had an error for up to 2 s.
         long pauseNanos = endsJvm ? 20 * SECOND : disturbance == Disturbance.FULL_HEAP ? 2 * SECOND : 0;
+        pauseNanos += hasOutage ? OUTAGE_NANOS + 10 * SECOND : 0;
         long endNanos = dueNanos + 2 * timerNanos * timers + delayNanos + pauseNanos;
         assertThat(harmless).allSatisfy(id -> assertThat(lastRunNanos.get(id))
                 .as("the start of timer %d", id)
@@ -183,6 +190,14 @@ final class LoadRun {
         if (jvmEndNanos.size() == 3) {
             assertThat(jvmEndNanos.get(2) - jvmEndNanos.get(1)).isGreaterThan(10 * SECOND);
         }
+    }
+
+    /** Stops all members, so that the next leader finds the suspect timers due together. */
+    private void stopAll() {
+        members.stream().filter(each -> each.process.isAlive()).forEach(each -> {
+            each.process.kill();
+            time.after(OUTAGE_NANOS, each::restart);
+        });
     }
 
     /** Requires that the calls end in this time, unless their process ends. Returns those that were rejected. */
@@ -214,19 +229,9 @@ final class LoadRun {
         late.process.kill();
         String text = "x".repeat(ROW_BYTES);
         double emitting = random.pick(List.of(0.0, 0.5, 1.0));
-        int events = 0;
-        int rows = 0;
-        for (; ; rows++) {
-            Save save = new Save(rows, text, random.chance(emitting));
-            CompletableFuture<String> result = caller.replica.execute(save);
-            await("a call", result::isDone);
-            if (result.isCompletedExceptionally()) {
-                assertThat(result.handle((value, failure) -> failure).join()).hasMessageContaining("maxStateBytes");
-                break;
-            }
-            events += save.emits ? 1 : 0;
-        }
-        assertThat((long) (rows + events) * ROW_BYTES).isBetween(STATE_BYTES * 7L / 10, STATE_BYTES * 3L / 4);
+        List<Save> saved = saveUntilFull(caller, text, emitting);
+        long events = saved.stream().filter(Save::emits).count();
+        assertThat((saved.size() + events) * ROW_BYTES).isBetween(STATE_BYTES * 7L / 10, STATE_BYTES * 3L / 4);
         requireWithinLimit(caller);
         List<CompletableFuture<String>> burst = IntStream.range(0, 30)
                 .mapToObj(any -> caller.replica.execute(new Save(0, text, false)))
@@ -241,11 +246,32 @@ final class LoadRun {
         retry(() -> returned.replica.read(ReadLevel.LINEARIZABLE, store -> store.rows.size()));
         requireWithinLimit(returned);
         consumes = true;
-        int emitted = events;
-        await("the events", () -> delivered.size() == emitted);
+        await("the events", () -> delivered.size() == events);
         retry(() -> returned.replica.execute(new Save(0, "", false)));
         retry(() -> returned.replica.execute(new Save(1, "", false)));
         retry(() -> returned.replica.execute(new Save(-1, text, false)));
+    }
+
+    /** Returns the successful commands. Several run at once, so that the limit must count uncommitted outcomes. */
+    private List<Save> saveUntilFull(Member caller, String text, double emitting) {
+        List<Save> saved = new ArrayList<>();
+        for (int sent = 0; saved.size() == sent; ) {
+            Map<Save, CompletableFuture<String>> round = new LinkedHashMap<>();
+            for (long left = random.between(1, 6); left > 0; left--) {
+                Save save = new Save(sent++, text, random.chance(emitting));
+                round.put(save, caller.replica.execute(save));
+            }
+            round.forEach((save, result) -> {
+                await("a call", result::isDone);
+                if (result.isCompletedExceptionally()) {
+                    assertThat(result.handle((value, failure) -> failure).join())
+                            .hasMessageContaining("maxStateBytes");
+                } else {
+                    saved.add(save);
+                }
+            });
+        }
+        return saved;
     }
 
     private void requireWithinLimit(Member member) {
@@ -340,6 +366,9 @@ final class LoadRun {
                     jvmEndNanos.add(time.now());
                     process.kill();
                     time.after(SECOND, Member.this::restart);
+                    if (hasOutage && jvmEndNanos.size() == 2) {
+                        time.after(6 * SECOND, LoadRun.this::stopAll);
+                    }
                 } else if (disturbance == Disturbance.TRANSFER && job == victim && isFirstRun) {
                     replica.node().transferLeadership(NodeId.NONE, Duration.ofSeconds(2));
                 }
